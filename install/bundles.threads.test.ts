@@ -9,7 +9,7 @@ import { App } from './app.ts';
 const source = `
   import { placeOf, seededRandom } from 'quorate/core';
   import { ProtocolCode } from './packages/consensus/dist/platform/protocol-code.js';
-  import { tellingOfThrows } from './packages/consensus/dist/state/app-machine.js';
+  import { tellingOfThrows } from './packages/consensus/dist/replication/state/app-machine.js';
   import { SortedMap } from 'quorate';
   const thrownBy = (run) => { try { run(); } catch (error) { return error; } };
   const broken = thrownBy(() => seededRandom(1).below(0));

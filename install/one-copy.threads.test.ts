@@ -13,7 +13,7 @@ test('`quorate` and `@quorate/*` are the same modules', async () => {
 
 test('a module that is imported by its path is the one in the bundle', async () => {
   const source = `
-    import { SortedMap } from './packages/consensus/dist/state/sorted-map.js';
+    import { SortedMap } from './packages/consensus/dist/replication/state/sorted-map.js';
     console.log(SortedMap === (await import('quorate')).SortedMap);`;
   expect(await new App(root).node('--input-type=module', '--eval', source)).toEqual(['true']);
 });

@@ -27,7 +27,7 @@ const slowCasesOfMultiPaxos = [
 
 export const scopes = {
   sessions: {
-    mutate: ['consensus/src/state/session-table.ts'],
+    mutate: ['consensus/src/replication/state/session-table.ts'],
     tests: ['consensus/test/state/{session-*,replicated-state}.test.ts'],
   },
   core: {
@@ -38,8 +38,8 @@ export const scopes = {
   },
   raft: {
     mutate: [
-      'consensus/src/raft/{candidate,voter,election-restriction,role-change,step,replication,peer-down-notices}.ts',
-      'consensus/src/raft/{follower,durability,snapshot-boundary,leader,progress,commit-rule,read-index,leadership-transfer}.ts',
+      'consensus/src/protocols/raft/{candidate,voter,election-restriction,role-change,step,replication,peer-down-notices}.ts',
+      'consensus/src/protocols/raft/{follower,durability,snapshot-boundary,leader,progress,commit-rule,read-index,leadership-transfer}.ts',
     ],
     tests: ['consensus/test/raft/!(chaos|encoding).test.ts', ...ofBothProtocols],
     except: [
@@ -55,8 +55,8 @@ export const scopes = {
   },
   'multi-paxos': {
     mutate: [
-      'consensus/src/multi-paxos/{acceptor,acceptor-report,acceptor-set,promise-rule,proposer,value-adoption,phase-quorums,outbox,step,peer-down-notices}.ts',
-      'consensus/src/multi-paxos/{leader,following,learner,chosen-rule,reads,read-index,round-confirmation,stability,leadership-transfer}.ts',
+      'consensus/src/protocols/multi-paxos/{acceptor,acceptor-report,acceptor-set,promise-rule,proposer,value-adoption,phase-quorums,outbox,step,peer-down-notices}.ts',
+      'consensus/src/protocols/multi-paxos/{leader,following,learner,chosen-rule,reads,read-index,round-confirmation,stability,leadership-transfer}.ts',
     ],
     tests: [
       'consensus/test/multi-paxos/!(chaos|paper-moderately|failed-ballots|message-codec).test.ts',
@@ -66,8 +66,8 @@ export const scopes = {
   },
   ballots: {
     mutate: [
-      'consensus/src/multi-paxos/{ballot,hard-state,heartbeat}.ts',
-      'consensus/src/raft/hard-state.ts',
+      'consensus/src/protocols/multi-paxos/{ballot,hard-state,heartbeat}.ts',
+      'consensus/src/protocols/raft/hard-state.ts',
     ],
     tests: [
       'consensus/test/multi-paxos/{rules,ballot-hazards,leader-lease,quiescence,scenarios,stale-evidence}.test.ts',
@@ -77,9 +77,9 @@ export const scopes = {
   },
   reads: {
     mutate: [
-      'consensus/src/leadership/{leader-lease,read-confirmation}.ts',
-      'consensus/src/quorum/majority.ts',
-      'consensus/src/replica/reads.ts',
+      'consensus/src/protocols/leadership/{leader-lease,read-confirmation}.ts',
+      'consensus/src/protocols/quorum/majority.ts',
+      'consensus/src/replication/replica/reads.ts',
     ],
     tests: [
       'consensus/test/{leadership,raft,multi-paxos,replica}/*{lease,read}*.test.ts',

@@ -222,7 +222,7 @@ test('secrets, help, and the exit code of wrong usage', async () => {
 
 test('restore and recover take the protocols from the file, and a script confirms with --yes', async () => {
   const folder = new Folder();
-  const raft = new URL('../../consensus/dist/raft/raft.js', import.meta.url);
+  const raft = new URL('../../consensus/dist/protocols/raft/raft.js', import.meta.url);
   folder.write('mine.mjs', `export { raft as default } from '${raft}';`);
   folder.write('quorate.json', { protocols: { mine: './mine.mjs' } });
   const protocols = { mine: pathToFileURL(join(folder.path, 'mine.mjs')) };

@@ -1,10 +1,10 @@
 /** Scenario 13 in a group that rests: a leader that is heard by all and hears nobody, while nobody asks for anything. */
 import { expect, test } from 'vitest';
-import { ProtocolCluster } from '../src/conformance/cluster.ts';
-import { FailureDetector } from '../src/conformance/failure-detector.ts';
-import { multiPaxos } from '../src/multi-paxos/multi-paxos.ts';
-import type { Protocol } from '../src/protocol.ts';
-import { raft } from '../src/raft/raft.ts';
+import { ProtocolCluster } from '../src/protocols/conformance/cluster.ts';
+import { FailureDetector } from '../src/protocols/conformance/failure-detector.ts';
+import { multiPaxos } from '../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Protocol } from '../src/protocols/protocol.ts';
+import { raft } from '../src/protocols/raft/raft.ts';
 
 test.each([
   { name: 'raft', protocol: raft as Protocol<unknown, unknown> },

@@ -1,9 +1,9 @@
 /** An epoch is founded with its first leader: both protocols, the same sentences. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { multiPaxos } from '../src/multi-paxos/multi-paxos.ts';
-import type { Effect, LogIndex, Protocol, ProtocolOptions, Reign } from '../src/protocol.ts';
-import { raft } from '../src/raft/raft.ts';
+import { multiPaxos } from '../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Effect, LogIndex, Protocol, ProtocolOptions, Reign } from '../src/protocols/protocol.ts';
+import { raft } from '../src/protocols/raft/raft.ts';
 
 const members = ['a', 'b', 'c'] as NodeId[];
 const base = 41 as LogIndex;

@@ -1,11 +1,11 @@
 /** Word of a leader's end overtakes what it had sent: that is still taken in, and brings nobody back to life. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../src/conformance/cluster.ts';
-import { isLateMessage } from '../src/leadership/peer-down-notices.ts';
-import { multiPaxos } from '../src/multi-paxos/multi-paxos.ts';
-import type { Protocol } from '../src/protocol.ts';
-import { raft } from '../src/raft/raft.ts';
+import { ProtocolCluster } from '../src/protocols/conformance/cluster.ts';
+import { isLateMessage } from '../src/protocols/leadership/peer-down-notices.ts';
+import { multiPaxos } from '../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Protocol } from '../src/protocols/protocol.ts';
+import { raft } from '../src/protocols/raft/raft.ts';
 import { appendOf, LoneServer } from './raft/lone-server.ts';
 
 const protocols = [raft, multiPaxos] as unknown as readonly Protocol<unknown, unknown>[];

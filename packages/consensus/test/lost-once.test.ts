@@ -1,9 +1,9 @@
 /** A value whose messages are lost once is sent again soon, however large it is. */
 import { expect, test } from 'vitest';
-import { ProtocolCluster } from '../src/conformance/cluster.ts';
-import { multiPaxos } from '../src/multi-paxos/multi-paxos.ts';
-import type { Protocol } from '../src/protocol.ts';
-import { raft } from '../src/raft/raft.ts';
+import { ProtocolCluster } from '../src/protocols/conformance/cluster.ts';
+import { multiPaxos } from '../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Protocol } from '../src/protocols/protocol.ts';
+import { raft } from '../src/protocols/raft/raft.ts';
 
 const protocols = [raft, multiPaxos] as readonly unknown[] as readonly Protocol<unknown, unknown>[];
 

@@ -1,9 +1,9 @@
 /** Word that a leader's node is silent may come late: whoever heard the leader since is still counted on by its lease. */
 import { expect, test } from 'vitest';
-import { ProtocolCluster } from '../src/conformance/cluster.ts';
-import { multiPaxos } from '../src/multi-paxos/multi-paxos.ts';
-import type { Protocol } from '../src/protocol.ts';
-import { raft } from '../src/raft/raft.ts';
+import { ProtocolCluster } from '../src/protocols/conformance/cluster.ts';
+import { multiPaxos } from '../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Protocol } from '../src/protocols/protocol.ts';
+import { raft } from '../src/protocols/raft/raft.ts';
 
 const protocols = [raft, multiPaxos] as unknown as readonly Protocol<unknown, unknown>[];
 const leaseMs = 100;

@@ -29,12 +29,12 @@ import {
   payloadIdentity,
   stampOf,
 } from '../src/format/payload.ts';
-import * as learning from '../src/learner/message.ts';
-import type { MultiPaxosMessage } from '../src/multi-paxos/message.ts';
-import * as multiPaxos from '../src/multi-paxos/message-codec.ts';
-import type { Entry } from '../src/protocol.ts';
-import type { RaftMessage } from '../src/raft/message.ts';
-import * as raft from '../src/raft/message-codec.ts';
+import * as learning from '../src/protocols/learner/message.ts';
+import type { MultiPaxosMessage } from '../src/protocols/multi-paxos/message.ts';
+import * as multiPaxos from '../src/protocols/multi-paxos/message-codec.ts';
+import type { Entry } from '../src/protocols/protocol.ts';
+import type { RaftMessage } from '../src/protocols/raft/message.ts';
+import * as raft from '../src/protocols/raft/message-codec.ts';
 import { clientMessages, payload, replicaMessages, type Samples } from './format/sample-messages.ts';
 
 /** Counting on from here leaves the numbers that are told apart. */

@@ -3,7 +3,7 @@
 import { Database } from '@quorate/consensus/sql';
 import { World } from '@quorate/simulation/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ApplyQueue } from '../../consensus/src/replica/apply-queue.ts';
+import { ApplyQueue } from '../../consensus/src/replication/replica/apply-queue.ts';
 import { DatabaseGroup, databaseService } from '../../consensus/src/sql/database-group.ts';
 import { DurableActors, defineDurableActor, Kv, Locks } from '../src/index.ts';
 import { builtInServices } from '../src/internal.ts';

@@ -54,7 +54,7 @@ test('multi-paxos: the adopted stamps of a deposed leader do not count', async (
   await run('multi-paxos', 10, twoLeadersStamp);
   await takeOut([
     method(
-      'consensus/src/state/lease-time.ts#LeaseTime#apply',
+      'consensus/src/replication/state/lease-time.ts#LeaseTime#apply',
       (apply) =>
         (self, { reign, timeMs }) =>
           apply.call(self, { reign: Math.max(reign, self.reign), timeMs }),

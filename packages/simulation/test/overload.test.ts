@@ -10,7 +10,7 @@ import { World } from '../src/world/world.ts';
 import { ways } from './ways.ts';
 
 // The trial of a snapshot runs each command twice for a while, which would change the capacity within a test.
-vi.mock('../../consensus/src/state/replay-time.ts', async (original) => ({
+vi.mock('../../consensus/src/replication/state/replay-time.ts', async (original) => ({
   ...(await original<object>()),
   isDueByTime: () => false,
 }));

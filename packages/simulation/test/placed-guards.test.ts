@@ -14,7 +14,7 @@ interface Guard {
 }
 
 const noTombstone = rule(
-  'consensus/src/replica/open-replica.ts#written',
+  'consensus/src/replication/replica/open-replica.ts#written',
   (written) => (log, first: LogRecord) => written(log, first),
 );
 

@@ -17,14 +17,14 @@ export interface PlantedBug extends Partial<Schedule> {
 function stampsWithOwnClock(): readonly Removal[] {
   let isStamping = false;
   return [
-    method('consensus/src/replica/wall-time/log-time.ts#LogTime#stampMs', (stampMs) => (self) => {
+    method('consensus/src/replication/replica/wall-time/log-time.ts#LogTime#stampMs', (stampMs) => (self) => {
       isStamping = true;
       const ms = stampMs.call(self);
       isStamping = false;
       return ms;
     }),
     method(
-      'consensus/src/replica/wall-time/clock-comparison.ts#ClockComparison#read',
+      'consensus/src/replication/replica/wall-time/clock-comparison.ts#ClockComparison#read',
       (read) => (self, peers) => read.call(self, isStamping ? [] : peers),
     ),
   ];
@@ -56,7 +56,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'the first state machine comes into force without the log',
     removals: [
       rule(
-        'consensus/src/state/machine-versions.ts#firstVersionOf',
+        'consensus/src/replication/state/machine-versions.ts#firstVersionOf',
         (firstVersionOf) => (record, newest, isBlank) => {
           let oldest = newest;
           while (oldest.previous !== undefined) oldest = oldest.previous;
@@ -102,14 +102,16 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     bug: 'a member is not followed to its new address',
     removals: [
-      method('consensus/src/network/member-address.ts#MemberAddress#failedAt', () => () => undefined),
+      method('consensus/src/node/network/member-address.ts#MemberAddress#failedAt', () => () => undefined),
     ],
     way: 'machines',
     red: /is stuck: .*(is unreachable at|accepts no connections)/,
   },
   {
     bug: 'a restart forgets how far the disks of the other members were',
-    removals: [method('consensus/src/network/peers-file.ts#PeersFile#read', () => async () => undefined)],
+    removals: [
+      method('consensus/src/node/network/peers-file.ts#PeersFile#read', () => async () => undefined),
+    ],
     way: 'machines',
     red: /the rejection of \w+ is stuck: the health is ok/,
   },
@@ -117,7 +119,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'recover reads only one survivor',
     removals: [
       rule(
-        'consensus/src/maintenance/move/recover.ts#recover',
+        'consensus/src/cluster/maintenance/move/recover.ts#recover',
         (recover) => (directory, out, options) => recover(directory, out, { ...options, others: [] }),
       ),
     ],
@@ -147,7 +149,9 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'a canary upgrades a shared directory while older processes run',
-    removals: [method('consensus/src/state/machine-view.ts#MachineView#holdOn', () => () => undefined)],
+    removals: [
+      method('consensus/src/replication/state/machine-view.ts#MachineView#holdOn', () => () => undefined),
+    ],
     way: 'shared-directory',
     red: /exits with .*an upgrade cannot be rolled back/,
   },
@@ -264,7 +268,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'replace skips the fill',
     removals: [
       method(
-        'consensus/src/membership/hand-over.ts#HandOvers#fill',
+        'consensus/src/cluster/membership/hand-over.ts#HandOvers#fill',
         (fill) =>
           async (self, ...given) =>
             self.unfilled.size > 0 ? self.unfilled.clear() : fill.call(self, ...given),
@@ -277,7 +281,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'a change may leave no quorum',
     removals: [
       rule(
-        'consensus/src/groups/epoch-order.ts#requireVoters',
+        'consensus/src/client/groups/epoch-order.ts#requireVoters',
         (requireVoters) => (next) => requireVoters(next, []),
       ),
     ],
@@ -303,7 +307,9 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'the heap guard never rejects',
-    removals: [rule('consensus/src/replica/memory/memory-gate.ts#fitsInMemory', () => () => true)],
+    removals: [
+      rule('consensus/src/replication/replica/memory/memory-gate.ts#fitsInMemory', () => () => true),
+    ],
     drill: 'fillHeap',
     red: /has run out of memory/,
   },
@@ -311,7 +317,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'recover does not retire its source',
     removals: [
       rule(
-        'consensus/src/membership/cluster-directory.ts#retire',
+        'consensus/src/cluster/membership/cluster-directory.ts#retire',
         (retire) => async (fileSystem, directory, identity, retirement) =>
           retirement.by === 'recover' ? undefined : retire(fileSystem, directory, identity, retirement),
       ),
@@ -331,7 +337,7 @@ export const plantedBugs: readonly PlantedBug[] = [
       // Without a reservation, the node would still drop a copy that fills it.
       method('consensus/src/node/copy-watch.ts#CopyWatch#mayContinue', () => () => true),
       method(
-        'consensus/src/groups/room-reservations.ts#RoomReservations#reserve',
+        'consensus/src/client/groups/room-reservations.ts#RoomReservations#reserve',
         () => async () => undefined,
       ),
     ],
@@ -382,7 +388,9 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'a leader admits work that it cannot apply soon',
-    removals: [method('consensus/src/replica/flow/admission.ts#Admission#offer', () => () => 'admitted')],
+    removals: [
+      method('consensus/src/replication/replica/flow/admission.ts#Admission#offer', () => () => 'admitted'),
+    ],
     slowWork: 'statements',
     red: /a write after the overload has/,
   },

@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../start-bench.ts';
 
 const omniPaxos = "protocol from './packages/simulation/src/omni-paxos/omni-paxos.ts'";
 const template = "protocol from './examples/third-protocol/protocol.ts'";
-const raft = "{ raft as protocol } from './packages/consensus/src/raft/raft.ts'";
+const raft = "{ raft as protocol } from './packages/consensus/src/protocols/raft/raft.ts'";
 
 type Bug = readonly [imported: string, file: string, right: string, wrong: string];
 

@@ -5,7 +5,7 @@ import type { GroupId, NamedGroup, WantedGroup } from '../format/group-catalog.t
 import type { EpochChange, MemberStatus } from '../format/message.ts';
 import { noQueries } from '../format/message-codec.ts';
 import { encodeCreateGroup, encodeRemoveGroup } from '../format/payload.ts';
-import type { LogIndex } from '../protocol.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
 import type { ClientRequest, ClientRequests } from './client-requests.ts';
 import {
   type CallOptions,

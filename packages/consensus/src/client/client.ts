@@ -19,7 +19,7 @@ import { firstRequestWithTypes } from '../format/earlier-releases.ts';
 import type { GroupId, NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { EpochChange, MemberStatus, ReplicaStatus } from '../format/message.ts';
 import { decodeClientMessage } from '../format/message-codec.ts';
-import type { LogIndex } from '../protocol.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
 import { AdminCalls } from './admin-calls.ts';
 import { ClientRequests } from './client-requests.ts';
 import { LeaderView, type PresentEpoch } from './leader-view.ts';

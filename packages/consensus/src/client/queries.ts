@@ -7,7 +7,7 @@
 import { CodedError, invariant, type NodeId, optionInvalid } from '@quorate/core';
 import { type Consistency, consistencies } from '../format/message.ts';
 import { fittingCount, outcomesBytesMax } from '../format/outcomes.ts';
-import type { LogIndex } from '../protocol.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
 import type { Answer, ClientRequest, ClientRequests } from './client-requests.ts';
 import type { Traffic } from './traffic.ts';
 import {

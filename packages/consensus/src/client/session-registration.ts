@@ -1,7 +1,7 @@
 /** A session's registration with the cluster: its ID and nonce, and the requests that open and close it. */
 import { type Clock, CodedError, disposalNote, invariant } from '@quorate/core';
 import { encodeClose, encodeOpen } from '../format/payload.ts';
-import type { LogIndex } from '../protocol.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
 import type { ClientRequests, RequestProgress } from './client-requests.ts';
 import {
   type CallOptions,

@@ -15,7 +15,7 @@ import type { ReplicaStatus } from '../format/message.ts';
 import { encodeReplicaMessage } from '../format/message-codec.ts';
 import { acceptOption, offersAcceptOption } from '../format/recognized-texts.ts';
 import { describeUnapplied } from '../format/unapplied-entry.ts';
-import { majoritySize } from '../quorum/majority.ts';
+import { majoritySize } from '../protocols/quorum/majority.ts';
 import type { ClientRequests } from './client-requests.ts';
 import type { Elected, LeaderView } from './leader-view.ts';
 import { unanswered } from './waiting-call.ts';

@@ -5,7 +5,7 @@
  * then, it asks again whenever a command holds types.
  */
 import { typesQuestion } from '../format/earlier-releases.ts';
-import type { LogIndex } from '../protocol.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
 import type { ClientRequests, RequestProgress } from './client-requests.ts';
 import { dropTypes, type WaitingCall } from './waiting-call.ts';
 

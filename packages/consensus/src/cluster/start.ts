@@ -2,22 +2,22 @@
 
 import type { CodedError } from '@quorate/core';
 import { abortedBy } from '@quorate/core/internal';
-import { swapAdvice } from '../algorithm.ts';
-import type { App } from '../app/app.ts';
-import { importVersions } from '../app/app-modules.ts';
-import type { Host } from '../app/host.ts';
-import { requireServed } from '../groups/caller-version.ts';
-import { lockStorage } from '../hosts/local/cluster-lock.ts';
-import { LocalNodes } from '../hosts/local/local-nodes.ts';
-import { familyWarnings, loopbackWarnings } from '../hosts/machines/loopback-name.ts';
-import { reachMembers, reachOthers } from '../hosts/machines/reach-members.ts';
-import { sharedHostOf } from '../hosts/shared-directory/shared-directory.ts';
-import type { checkConnectOptions } from '../options/connect-options.ts';
-import type { CheckedNetwork } from '../options/network-options.ts';
-import { optionWarnings } from '../options/option-warnings.ts';
-import type { CheckedOptions } from '../options/options.ts';
+import { requireServed } from '../client/groups/caller-version.ts';
 import { platformOf } from '../platform/platform.ts';
-import { StoreHost } from '../store/host/store-host.ts';
+import { swapAdvice } from '../replication/algorithm.ts';
+import type { App } from './app/app.ts';
+import { importVersions } from './app/app-modules.ts';
+import type { Host } from './app/host.ts';
+import { lockStorage } from './hosts/local/cluster-lock.ts';
+import { LocalNodes } from './hosts/local/local-nodes.ts';
+import { familyWarnings, loopbackWarnings } from './hosts/machines/loopback-name.ts';
+import { reachMembers, reachOthers } from './hosts/machines/reach-members.ts';
+import { sharedHostOf } from './hosts/shared-directory/shared-directory.ts';
+import { StoreHost } from './hosts/store/store-host.ts';
+import type { checkConnectOptions } from './options/connect-options.ts';
+import type { CheckedNetwork } from './options/network-options.ts';
+import { optionWarnings } from './options/option-warnings.ts';
+import type { CheckedOptions } from './options/options.ts';
 
 /** The `Cluster` object that is being started. */
 export interface Starting {

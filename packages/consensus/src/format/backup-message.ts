@@ -1,6 +1,6 @@
 /** What the client of a backup asks the actor of a node, and the answers. Each request may be lost, repeated or late. */
 import { anything, bytes, CodedError, flag, integer, list, optional, text, tuple } from '@quorate/core';
-import type { LogIndex } from '../protocol.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
 import { decodeNextEpoch, encodeNextEpoch, type NextEpoch } from './epoch.ts';
 import { groupsMax, namedGroupsMax } from './tuning.ts';
 

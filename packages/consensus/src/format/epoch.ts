@@ -22,7 +22,7 @@ import {
   tuple,
 } from '@quorate/core';
 import type { LogRecord, RecoveredLog } from '@quorate/storage';
-import type { LogIndex, Protocol, ProtocolStatus, RecoveredState, Reign } from '../protocol.ts';
+import type { LogIndex, Protocol, ProtocolStatus, RecoveredState, Reign } from '../protocols/protocol.ts';
 import { firstLevel, foundingLevel } from './level.ts';
 import { describeGroup } from './names.ts';
 

@@ -19,7 +19,7 @@ import {
   text,
   tuple,
 } from '@quorate/core';
-import type { LogIndex, Reign } from '../protocol.ts';
+import type { LogIndex, Reign } from '../protocols/protocol.ts';
 import { FlatMessages, kindOf } from './flat-messages.ts';
 import { decodeNamedGroup, decodePlaced, encodeNamedGroup, encodePlaced } from './group-catalog.ts';
 import {

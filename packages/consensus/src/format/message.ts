@@ -1,7 +1,7 @@
 /** The messages between replicas and clients, as plain data. `message-codec.ts` encodes them. */
 import type { ErrorCode, NodeId } from '@quorate/core';
 import { text } from '@quorate/core';
-import type { LogIndex, Reign, Role } from '../protocol.ts';
+import type { LogIndex, Reign, Role } from '../protocols/protocol.ts';
 import type { NamedGroup, Placed } from './group-catalog.ts';
 
 /** The consistency levels of a query, from the strongest to the weakest. See {@link Consistency}. */

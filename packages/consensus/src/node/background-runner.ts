@@ -1,8 +1,8 @@
 /** Runs the background work of each replica of a node for as long as it leads. */
 import { setMaxListeners } from 'node:events';
 import { type ActorContext, onAbort } from '@quorate/core';
-import type { BackgroundWork } from '../state/background-work.ts';
-import type { ReplicatedState } from '../state/replicated-state.ts';
+import type { BackgroundWork } from '../replication/state/background-work.ts';
+import type { ReplicatedState } from '../replication/state/replicated-state.ts';
 import type { NodeGroups } from './node-groups.ts';
 
 interface WatchedReplica {

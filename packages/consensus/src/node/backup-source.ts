@@ -23,10 +23,10 @@ import {
   tryAgain,
 } from '../format/backup-message.ts';
 import { describeGroup } from '../format/names.ts';
-import type { LogIndex } from '../protocol.ts';
-import type { OpenedReplica } from '../replica/open-replica.ts';
-import { SnapshotAhead } from '../replica/snapshots/snapshot-ahead.ts';
-import { drained } from '../state/state-bytes.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
+import type { OpenedReplica } from '../replication/replica/open-replica.ts';
+import { SnapshotAhead } from '../replication/replica/snapshots/snapshot-ahead.ts';
+import { drained } from '../replication/state/state-bytes.ts';
 import { PartStream, partsOfFiles, partsOfSnapshot } from './part-stream.ts';
 
 export interface BackupSourceParts {

@@ -8,10 +8,10 @@ import type { DiskSpace } from '@quorate/storage';
 import { marginBytesOf } from '@quorate/storage/internal';
 import { nodeActorName } from '../format/names.ts';
 import type { DiskReading, NodeRoles, ReportMessage } from '../format/node-message.ts';
-import type { DiskRoom } from '../replica/pages/disk-gate.ts';
-import { pageBytes } from '../state/pages/page-format.ts';
-import { mebibytes, transferBytesOf } from '../state/pages/page-space.ts';
-import type { ReplicatedState } from '../state/replicated-state.ts';
+import type { DiskRoom } from '../replication/replica/pages/disk-gate.ts';
+import { pageBytes } from '../replication/state/pages/page-format.ts';
+import { mebibytes, transferBytesOf } from '../replication/state/pages/page-space.ts';
+import type { ReplicatedState } from '../replication/state/replicated-state.ts';
 
 export interface DiskGuardParts {
   readonly context: Pick<ActorContext, 'node' | 'clock' | 'timers' | 'actor'>;

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '@quorate/core';
 import type { MemberStatus } from '../format/message.ts';
-import { majoritySize } from '../quorum/majority.ts';
+import { majoritySize } from '../protocols/quorum/majority.ts';
 
 export class MemberLiveness {
   readonly #self: NodeId;

@@ -1,17 +1,17 @@
 /** The named groups for code that runs on a node: clients like those of the app, as children of the node's actor. */
 import { setMaxListeners } from 'node:events';
 import { type ActorContext, type Clock, CodedError, inTime, type NodeId, optionInvalid } from '@quorate/core';
+import { Connection } from '../client/groups/connection.ts';
+import { GroupClients } from '../client/groups/group-clients.ts';
+import type { Capabilities, GroupSource } from '../client/groups/group-source.ts';
+import type { OpenGroupOptions } from '../client/groups/named-groups.ts';
 import type { CallOptions } from '../client/waiting-call.ts';
 import { effectsVersion, logsEffects } from '../format/effects-version.ts';
 import type { MemberStatus } from '../format/message.ts';
 import { etcdLeaseSlackMs } from '../format/on-etcd.ts';
 import type { ReplicaTuning } from '../format/tuning.ts';
-import { Connection } from '../groups/connection.ts';
-import { GroupClients } from '../groups/group-clients.ts';
-import type { Capabilities, GroupSource } from '../groups/group-source.ts';
-import type { OpenGroupOptions } from '../groups/named-groups.ts';
-import { servedVersionsOf } from '../state/machine-versions.ts';
-import type { StateMachineDefinition } from '../state-machine.ts';
+import { servedVersionsOf } from '../replication/state/machine-versions.ts';
+import type { StateMachineDefinition } from '../replication/state-machine.ts';
 
 export interface NodeGroupsParts {
   /** Of the cluster, in the newest epoch that this node has entered. */

@@ -6,9 +6,14 @@ import { foundingLevel, newestLevel } from '../format/level.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
 import type { HandlerPool } from '../platform/handlers/handler-pool.ts';
 import { realPlatform } from '../platform/platform.ts';
-import { createMachine, createsSql } from '../state/app-machine.ts';
-import { limitUpgrades, servedVersionsOf, upgradeHolds, versionsOf } from '../state/machine-versions.ts';
-import { asStateMachineDefinition, type StateMachineDefinition } from '../state-machine.ts';
+import { createMachine, createsSql } from '../replication/state/app-machine.ts';
+import {
+  limitUpgrades,
+  servedVersionsOf,
+  upgradeHolds,
+  versionsOf,
+} from '../replication/state/machine-versions.ts';
+import { asStateMachineDefinition, type StateMachineDefinition } from '../replication/state-machine.ts';
 import type { NodeLoader } from './node-loader.ts';
 
 /** @throws CodedError ERR_MODULE_INVALID */

@@ -5,8 +5,8 @@
 import { type Clock, inTime } from '@quorate/core';
 import { eachOf } from '@quorate/core/internal';
 import type { SavingMessage } from '../format/node-message.ts';
-import type { Replica } from '../replica/replica.ts';
-import type { Saving } from '../replica/state-checks.ts';
+import type { Replica } from '../replication/replica/replica.ts';
+import type { Saving } from '../replication/replica/state-checks.ts';
 
 /** So many groups are saved at once: they share the syncs of the log, and few states are in memory twice. */
 const savedAtOnce = 16;

@@ -9,7 +9,7 @@ import {
   WriteAheadLog,
 } from '@quorate/storage';
 import { missingFiles, superblockName } from '@quorate/storage/internal';
-import { PageFolders } from '../state/pages/page-folder.ts';
+import { PageFolders } from '../replication/state/pages/page-folder.ts';
 
 export interface NodeStoreOptions {
   readonly clusterId: string;

@@ -9,7 +9,7 @@ import type { EpochRecord, NextEpoch } from '../format/epoch.ts';
 import { firstEpochRecord } from '../format/epoch.ts';
 import { firstLevel } from '../format/level.ts';
 import type { ReplicaMessage } from '../format/message.ts';
-import type { LogIndex } from '../protocol.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
 
 /**
  * Whether a node has to keep its replica, which is in `epoch`. Beyond the placement it may have voted, or be the only one

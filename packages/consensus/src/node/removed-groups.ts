@@ -5,7 +5,7 @@ import { isClientRequest, type ReplicaStatus } from '../format/message.ts';
 import { decodeReplicaMessage, encodeClientMessage } from '../format/message-codec.ts';
 import { groupOfReplicaActor } from '../format/names.ts';
 import { groupsMax } from '../format/tuning.ts';
-import type { LogIndex, Reign } from '../protocol.ts';
+import type { LogIndex, Reign } from '../protocols/protocol.ts';
 import { nowhere } from './placement.ts';
 
 /** @param isRemoved is asked for the number of a named group, and has to be certain */

@@ -22,17 +22,17 @@ import type { ReplicaMessage, ReplicaStatus } from '../format/message.ts';
 import { encodeReplicaMessage } from '../format/message-codec.ts';
 import { replicaActorName } from '../format/names.ts';
 import { RejectedMessages } from '../format/rejected-messages.ts';
-import type { LogIndex, Reign } from '../protocol.ts';
-import { answerAsStopped, HandledRequests, StatusWatchers } from '../replica/clients.ts';
-import { decodeFrom } from '../replica/guests.ts';
+import type { LogIndex, Reign } from '../protocols/protocol.ts';
+import { answerAsStopped, HandledRequests, StatusWatchers } from '../replication/replica/clients.ts';
+import { decodeFrom } from '../replication/replica/guests.ts';
 import {
   type OpenedReplica,
   openReplica,
   type SharedReplicaOptions,
   written,
-} from '../replica/open-replica.ts';
-import { versionsOf } from '../state/machine-versions.ts';
-import type { StateMachineDefinition } from '../state-machine.ts';
+} from '../replication/replica/open-replica.ts';
+import { versionsOf } from '../replication/state/machine-versions.ts';
+import type { StateMachineDefinition } from '../replication/state-machine.ts';
 import type { GroupHost } from './group-host.ts';
 import { invitesTo, isNeeded, nowhere, tombstoneAt } from './placement.ts';
 

@@ -1,10 +1,14 @@
 /** Runs the service actors of one node, as children of the node's actor. `service-spawner.ts` is the app's side. */
 import { type ActorContext, defineActor, type RestartPolicy } from '@quorate/core';
 import { DiskReserve, type FileSystem } from '@quorate/storage';
+import {
+  type ServiceActorDefinition,
+  serviceActorName,
+  serviceActorsOf,
+} from '../client/groups/service-actor.ts';
 import type { ModulesReport, ServiceStep } from '../format/node-message.ts';
-import { type ServiceActorDefinition, serviceActorName, serviceActorsOf } from '../groups/service-actor.ts';
-import type { MemoryRoom } from '../replica/memory/memory-gate.ts';
-import type { HistoryBudget } from '../state/built-in.ts';
+import type { MemoryRoom } from '../replication/replica/memory/memory-gate.ts';
+import type { HistoryBudget } from '../replication/state/built-in.ts';
 import { BackgroundRunner } from './background-runner.ts';
 import { type GroupStates, relieve, trimHistories } from './memory/relief.ts';
 import { memoryKey } from './memory/service-memory.ts';

@@ -4,7 +4,7 @@
  */
 import { type Clock, messageOf } from '@quorate/core';
 import { platformOf } from '../platform/platform.ts';
-import { type TrialPlan, trialFailure } from '../replica/custom/protocol-trial.ts';
+import { type TrialPlan, trialFailure } from '../replication/replica/custom/protocol-trial.ts';
 
 /** Less than the 30 s without progress after which a change fails, so that the caller learns the reason. */
 const trialMsMax = 20_000;

@@ -1,5 +1,5 @@
 /** Combines the logs that several survivors have of one epoch, by the rule that a new leader among them would follow. */
-import type { Entry, RecoveredState } from '../protocol.ts';
+import type { Entry, RecoveredState } from '../protocols/protocol.ts';
 
 export type SurvivingLog = Pick<RecoveredState, 'snapshot' | 'entries'>;
 

@@ -1,6 +1,6 @@
 /** Tells which commands to reject when space is short. Only the leader asks, so the answer need not be deterministic. */
 import { seededRandom } from '@quorate/core';
-import type { CommandContext } from '../state-machine.ts';
+import type { CommandContext } from '../replication/state-machine.ts';
 import { firstKeywordOf, isSavepoint } from './engine/allowed.ts';
 import type { Budget } from './engine/limits.ts';
 import { createdIfAbsent } from './migrations/statements.ts';

@@ -1,12 +1,12 @@
 /** The group of a database. It is called under version 1 until a call needs version 2, so a rolling update delays nothing. */
 import { type Clock, CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { databaseMachine } from '../app/app-modules.ts';
+import { type Environment, environmentOf } from '../client/groups/environment.ts';
+import type { Group } from '../client/groups/group.ts';
+import type { GroupSource } from '../client/groups/group-source.ts';
 import type { QueryOptions } from '../client/queries.ts';
 import { type CallOptions, callTimeoutMsDefault, owned } from '../client/waiting-call.ts';
-import { type Environment, environmentOf } from '../groups/environment.ts';
-import type { Group } from '../groups/group.ts';
-import type { GroupSource } from '../groups/group-source.ts';
+import { databaseMachine } from '../cluster/app/app-modules.ts';
 import { isRenewal } from './transactions/tickets.ts';
 
 type Calls = Pick<Group, 'propose' | 'query'> & Partial<Pick<Group, 'followVersion' | 'session'>>;

@@ -1,6 +1,6 @@
 /** The state machine of `Database`. Version 2 adds the commands and queries that have an `op`. */
 
-import { checkCommandKey, renewsLeaseKey } from '../state/built-in.ts';
+import { checkCommandKey, renewsLeaseKey } from '../replication/state/built-in.ts';
 import { checkCommand } from './database-shapes.ts';
 import { statementsOn } from './database-statements.ts';
 import type { SqlStatement } from './engine/values.ts';

@@ -2,12 +2,12 @@
 
 import { CodedError, optionInvalid } from '@quorate/core';
 import { copyOfOptions } from '@quorate/core/internal';
-import { databaseMachine } from '../app/app-modules.ts';
+import type { GroupSource } from '../client/groups/group-source.ts';
+import type { OpenGroupOptions } from '../client/groups/named-groups.ts';
+import { processServices } from '../client/groups/service-registry.ts';
 import type { QueryOptions } from '../client/queries.ts';
 import { type CallOptions, callTimeoutMsDefault } from '../client/waiting-call.ts';
-import type { GroupSource } from '../groups/group-source.ts';
-import type { OpenGroupOptions } from '../groups/named-groups.ts';
-import { processServices } from '../groups/service-registry.ts';
+import { databaseMachine } from '../cluster/app/app-modules.ts';
 import { DatabaseGroup, databaseService } from './database-group.ts';
 import { firstKeywordOf, mayOnlyRead } from './engine/allowed.ts';
 import { budgetOf, type SqlLimits } from './engine/limits.ts';

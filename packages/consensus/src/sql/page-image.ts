@@ -1,10 +1,10 @@
 /** A whole database as of one moment, for peers, backups and side threads. It is read from the live file while merges continue. */
 import { CodedError } from '@quorate/core';
 import type { SnapshotReader } from '@quorate/storage';
-import { readChunk, readPage } from '../state/pages/page-file.ts';
-import type { PageFile } from '../state/pages/page-folder.ts';
-import { isIntact, pageBytes, pagesIn, sealed, stampAt } from '../state/pages/page-format.ts';
-import type { PageCopy } from '../state/pages/page-space.ts';
+import { readChunk, readPage } from '../replication/state/pages/page-file.ts';
+import type { PageFile } from '../replication/state/pages/page-folder.ts';
+import { isIntact, pageBytes, pagesIn, sealed, stampAt } from '../replication/state/pages/page-format.ts';
+import type { PageCopy } from '../replication/state/pages/page-space.ts';
 
 export interface PageImageParts extends Pick<PageCopy, 'protectsData'> {
   /** What precedes the pages. */

@@ -8,10 +8,16 @@
 import { crc32 } from 'node:zlib';
 import { freeIfLarge, invariant } from '@quorate/core';
 import { copyToShared } from '@quorate/core/internal';
-import type { PageChanges, StoredPages } from '../state/paged.ts';
-import { CacheShare, NodeCache } from '../state/pages/node-cache.ts';
-import { isMerged, readChunk, readPage, writePages, writeStamp } from '../state/pages/page-file.ts';
-import type { PageFile, PageFolder } from '../state/pages/page-folder.ts';
+import type { PageChanges, StoredPages } from '../replication/state/paged.ts';
+import { CacheShare, NodeCache } from '../replication/state/pages/node-cache.ts';
+import {
+  isMerged,
+  readChunk,
+  readPage,
+  writePages,
+  writeStamp,
+} from '../replication/state/pages/page-file.ts';
+import type { PageFile, PageFolder } from '../replication/state/pages/page-folder.ts';
 import {
   type ChangesHead,
   chunkPages,
@@ -30,8 +36,8 @@ import {
   sealed,
   stampAt,
   type Ticket,
-} from '../state/pages/page-format.ts';
-import { SnapshotChunks } from '../state/state-bytes.ts';
+} from '../replication/state/pages/page-format.ts';
+import { SnapshotChunks } from '../replication/state/state-bytes.ts';
 import type { pageBytes as enginePageBytes, PageStore } from './engine/page-store.ts';
 import type { EntryBudget } from './entry-budget.ts';
 import { PageImage } from './page-image.ts';

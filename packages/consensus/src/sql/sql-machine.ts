@@ -1,9 +1,9 @@
 /** State machines whose state is an SQLite database. */
 import { CodedError, optionInvalid } from '@quorate/core';
-import { createMachine, sqlCreateKey, thrownBy } from '../state/app-machine.ts';
-import { chainOf } from '../state/machine-versions.ts';
-import { type Paged, type PagedUpgrade, pagedKey } from '../state/paged.ts';
-import { drained, fixed } from '../state/state-bytes.ts';
+import { createMachine, sqlCreateKey, thrownBy } from '../replication/state/app-machine.ts';
+import { chainOf } from '../replication/state/machine-versions.ts';
+import { type Paged, type PagedUpgrade, pagedKey } from '../replication/state/paged.ts';
+import { drained, fixed } from '../replication/state/state-bytes.ts';
 import {
   type CommandContext,
   defineStateMachine,
@@ -11,7 +11,7 @@ import {
   type StateMachine,
   type StateMachineDefinition,
   type StateMachineOptions,
-} from '../state-machine.ts';
+} from '../replication/state-machine.ts';
 import { commandAddsData, trialContext } from './adds-data.ts';
 import { type Budget, budgetOf, budgets, entryLimits, revisesSql, type SqlLimits } from './engine/limits.ts';
 import { disconnect } from './engine/transaction.ts';

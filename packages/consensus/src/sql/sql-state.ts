@@ -1,6 +1,6 @@
 /** The database of one replica: runs the app's code in transactions, and keeps the digest and the fault flag. */
 import { CodedError, messageOf } from '@quorate/core';
-import type { PagedHome } from '../state/paged.ts';
+import type { PagedHome } from '../replication/state/paged.ts';
 import { asSavepoint, firstKeywordOf, literalsOf } from './engine/allowed.ts';
 import { type Budget, budgets, revisesSql, textBytesMax } from './engine/limits.ts';
 import type { PageStore } from './engine/page-store.ts';

@@ -1,6 +1,6 @@
 /** A failed `wake` is rolled back, so its deadline stays due. From level 4 on it pauses, instead of running for every entry. */
 
-import type { Marks } from '../state/pages/page-format.ts';
+import type { Marks } from '../replication/state/pages/page-format.ts';
 import { budgets, revisesSql, wakePausesMs } from './engine/limits.ts';
 import { SqlError } from './engine/sql-error.ts';
 import type { SqlState } from './sql-state.ts';

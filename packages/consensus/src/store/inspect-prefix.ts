@@ -3,15 +3,15 @@ import { type Clock, CodedError, hasCode } from '@quorate/core';
 import type { Formats } from '../format/formats.ts';
 import { describeGroup } from '../format/names.ts';
 import type { Engine } from '../format/on-etcd.ts';
-import type { LogIndex } from '../protocol.ts';
-import { type Keys, keysOf } from './format/keys.ts';
+import { type Keys, keysOf } from '../platform/stores/keys.ts';
+import type { Break, Guard, Store, StoreRequests } from '../platform/stores/store.ts';
+import type { LogIndex } from '../protocols/protocol.ts';
 import { decodeGate, decodePresence, decodeRecord, decodeSnapshots, type Identity } from './format/values.ts';
 import { readChunks } from './log/chunks.ts';
 import { openPrefix, requireOwnCluster } from './log/open-prefix.ts';
 import { readLog, readRecords } from './log/read-log.ts';
 import { freeze, frozenAt } from './move/frozen-store.ts';
 import { retrying } from './move/retrying.ts';
-import type { Break, Guard, Store, StoreRequests } from './store.ts';
 
 export interface PrefixReport {
   readonly kind: Engine;

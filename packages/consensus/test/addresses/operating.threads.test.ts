@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, inspectDirectory } from '@quorate/consensus';
 import { clientSecretOf, newSecret } from '@quorate/core/internal';
 import { test, vi } from 'vitest';
-import { MemberReports } from '../../dist/app/member-reports.js';
+import { MemberReports } from '../../dist/cluster/app/member-reports.js';
 import { patient, portOf, Site, spareAddress, until } from './site.ts';
 
 const long = { timeout: 600_000 };

@@ -13,7 +13,7 @@ import {
   writeSealed,
 } from '@quorate/storage';
 import { expect, test } from 'vitest';
-import { split } from '../../dist/maintenance/move/split.js';
+import { split } from '../../dist/cluster/maintenance/move/split.js';
 import { realPlatform } from '../../dist/platform/platform.js';
 import { ledgerUrl, startLedger, temporaryDirectory } from '../cluster/running-cluster.ts';
 import { patient, Site } from './site.ts';
@@ -97,7 +97,7 @@ test('a split changes nothing if it could not be finished', async () => {
   const module = join(root, 'protocol.mjs');
   writeFileSync(
     module,
-    `export { raft as default } from '${new URL('../../dist/raft/raft.js', import.meta.url)}';`,
+    `export { raft as default } from '${new URL('../../dist/protocols/raft/raft.js', import.meta.url)}';`,
   );
   const cluster = await startLedger({ nodes: 2, storage: { directory } });
   await expect(Cluster.split(directory, out)).rejects.toMatchObject({ code: 'ERR_DIRECTORY_IN_USE' });

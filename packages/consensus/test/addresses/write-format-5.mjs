@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { newSecret } from '@quorate/core/internal';
 import { nodeFileSystem } from '@quorate/storage';
-import { writeUnfounded } from '../../dist/membership/member-directory.js';
+import { writeUnfounded } from '../../dist/cluster/membership/member-directory.js';
 
 const [, , folder] = process.argv;
 const nodes = { a: '127.0.0.1:17401', b: '127.0.0.1:17402', c: '127.0.0.1:17403' };

@@ -2,9 +2,9 @@
 import { CodedError } from '@quorate/core';
 import type { DiskConditions } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
-import { checkDiskConditions } from '../../src/app/faults.ts';
 import { queryOptionNames } from '../../src/client/queries.ts';
 import { type CallOptions, timeoutMsOf } from '../../src/client/waiting-call.ts';
+import { checkDiskConditions } from '../../src/cluster/app/faults.ts';
 import { scriptedNodes } from '../cluster/scripted-nodes.ts';
 
 /** The refused option, or the other outcome. */

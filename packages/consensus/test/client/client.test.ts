@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { Client, type ClientOptions } from '../../src/client/client.ts';
 import type { ClientMessage, EpochChange, ReplicaMessage, ReplicaStatus } from '../../src/format/message.ts';
 import { decodeReplicaMessage, encodeClientMessage } from '../../src/format/message-codec.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
 
 const nodes = ['a', 'b', 'c'] as NodeId[];
 

@@ -3,7 +3,7 @@ import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { LeaderView } from '../../src/client/leader-view.ts';
 import type { ReplicaStatus } from '../../src/format/message.ts';
-import type { LogIndex, Reign, Role } from '../../src/protocol.ts';
+import type { LogIndex, Reign, Role } from '../../src/protocols/protocol.ts';
 
 const [a, b, c, d] = ['a', 'b', 'c', 'd'] as [NodeId, NodeId, NodeId, NodeId];
 

@@ -14,7 +14,7 @@ import { defaultSessionLimitsOfClient } from '../../src/client/session-limits.ts
 import type { ClientMessage, ReplicaMessage } from '../../src/format/message.ts';
 import { decodeReplicaMessage } from '../../src/format/message-codec.ts';
 import { decodePayload, type Payload } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
 
 /** A clock that the test moves. */
 class HandClock implements Clock {

@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type NodeId, NodeRuntime, seededRandom, systemClock } from '@quorate/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { lockStorage, releaseAfter } from '../../src/hosts/local/cluster-lock.ts';
-import { checkOptions } from '../../src/options/options.ts';
+import { lockStorage, releaseAfter } from '../../src/cluster/hosts/local/cluster-lock.ts';
+import { checkOptions } from '../../src/cluster/options/options.ts';
 
 let directory: string;
 

@@ -1,9 +1,9 @@
 // @module-tag slow
 /** The controller of a process that only watches the cluster. */
 import { expect, test, vi } from 'vitest';
-import { Controller } from '../../src/app/controller.ts';
-import type { ActorSource } from '../../src/groups/service-actor.ts';
-import { ServiceRegistry } from '../../src/groups/service-registry.ts';
+import type { ActorSource } from '../../src/client/groups/service-actor.ts';
+import { ServiceRegistry } from '../../src/client/groups/service-registry.ts';
+import { Controller } from '../../src/cluster/app/controller.ts';
 
 test('a retired controller stops its services permanently, but still lends their hand-over steps', async () => {
   const signals: AbortSignal[] = [];

@@ -6,8 +6,8 @@ import {
   type ClusterIdentity,
   openClusterDirectory,
   writeIdentity,
-} from '../../src/membership/cluster-directory.ts';
-import { ClusterRecord } from '../../src/membership/cluster-record.ts';
+} from '../../src/cluster/membership/cluster-directory.ts';
+import { ClusterRecord } from '../../src/cluster/membership/cluster-record.ts';
 import { scriptedNodes } from './scripted-nodes.ts';
 
 const identityOf = (members: readonly string[]): ClusterIdentity => ({

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { diskError, type FileSystem, nodeFileSystem } from '@quorate/storage';
 import { expect, onTestFinished, test } from 'vitest';
-import { inspectNode } from '../../src/maintenance/inspection/inspect-node.ts';
+import { inspectNode } from '../../src/cluster/maintenance/inspection/inspect-node.ts';
 import { realPlatform } from '../../src/platform/platform.ts';
 
 /** The problems of a stored node with an old snapshot, to which something happens between the listing and the reading. */

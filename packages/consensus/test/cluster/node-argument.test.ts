@@ -1,9 +1,9 @@
 /** A blank node begins with a vote only if it cannot lack any decision. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { nodeArgument } from '../../src/hosts/local/node-argument.ts';
+import { nodeArgument } from '../../src/cluster/hosts/local/node-argument.ts';
+import type { ClusterIdentity } from '../../src/cluster/membership/cluster-directory.ts';
 import { defaultTuning } from '../../src/index.ts';
-import type { ClusterIdentity } from '../../src/membership/cluster-directory.ts';
 
 const [a, b, c] = ['a', 'b', 'c'] as [NodeId, NodeId, NodeId];
 const first: ClusterIdentity = {

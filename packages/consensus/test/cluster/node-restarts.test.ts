@@ -6,8 +6,8 @@ import {
   type GivenUpNode,
   NodeRestarts,
   type NodeRestartsParts,
-} from '../../src/hosts/local/node-restarts.ts';
-import { checkRestart, type RestartOptions } from '../../src/options/restart-options.ts';
+} from '../../src/cluster/hosts/local/node-restarts.ts';
+import { checkRestart, type RestartOptions } from '../../src/cluster/options/restart-options.ts';
 
 const a = 'a' as NodeId;
 const hourMs = 3_600_000;

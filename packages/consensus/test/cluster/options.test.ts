@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { checkOptions } from '../../src/options/options.ts';
+import { checkOptions } from '../../src/cluster/options/options.ts';
 
 const before = process.cwd();
 let directory: string;

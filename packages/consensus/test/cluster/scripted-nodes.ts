@@ -5,14 +5,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError, type ErrorCode, type NodeId, seededRandom, systemClock } from '@quorate/core';
 import { MemoryFileSystem, openNodeDirectory, readNodeDirectory } from '@quorate/storage';
+import type { GroupClient } from '../../src/client/groups/confirmed-epoch.ts';
 import type { CallOptions } from '../../src/client/waiting-call.ts';
+import { NodeLifecycle } from '../../src/cluster/hosts/local/node-lifecycle.ts';
+import {
+  type ClusterIdentity,
+  openClusterDirectory,
+} from '../../src/cluster/membership/cluster-directory.ts';
+import { ClusterRecord } from '../../src/cluster/membership/cluster-record.ts';
+import { EpochControl } from '../../src/cluster/membership/epoch-control.ts';
 import type { EpochChange, ReplicaStatus } from '../../src/format/message.ts';
-import type { GroupClient } from '../../src/groups/confirmed-epoch.ts';
-import { NodeLifecycle } from '../../src/hosts/local/node-lifecycle.ts';
-import { type ClusterIdentity, openClusterDirectory } from '../../src/membership/cluster-directory.ts';
-import { ClusterRecord } from '../../src/membership/cluster-record.ts';
-import { EpochControl } from '../../src/membership/epoch-control.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
 
 export const directory = '/cluster';
 

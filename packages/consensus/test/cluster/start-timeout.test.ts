@@ -2,7 +2,7 @@
 import { CodedError, type ErrorCode } from '@quorate/core';
 import { beforeEach, expect, test } from 'vitest';
 import { type ManualClock, manualClock } from '../../../core/test/manual-clock.ts';
-import { openedInTime, requireOpened } from '../../src/hosts/local/start-timeout.ts';
+import { openedInTime, requireOpened } from '../../src/cluster/hosts/local/start-timeout.ts';
 
 let clock: ManualClock;
 beforeEach(() => {

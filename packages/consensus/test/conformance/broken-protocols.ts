@@ -5,7 +5,7 @@
  * on inside.
  */
 import type { NodeId } from '@quorate/core';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 import type {
   Effect,
   Input,
@@ -14,8 +14,8 @@ import type {
   ProtocolOptions,
   RecoveredState,
   Reign,
-} from '../../src/protocol.ts';
-import { type RaftMessage, type RaftState, raft } from '../../src/raft/raft.ts';
+} from '../../src/protocols/protocol.ts';
+import { type RaftMessage, type RaftState, raft } from '../../src/protocols/raft/raft.ts';
 
 type AnyProtocol = Protocol<unknown, unknown>;
 type AnyInput = Input<unknown>;

@@ -1,8 +1,12 @@
 // @module-tag slow
 /** A check that cannot fail is worthless: for each case a protocol that fails it. */
 import { expect, test } from 'vitest';
-import { ConformanceFailure, conformanceCases, conformanceFailures } from '../../src/conformance/index.ts';
-import { raft } from '../../src/raft/raft.ts';
+import {
+  ConformanceFailure,
+  conformanceCases,
+  conformanceFailures,
+} from '../../src/protocols/conformance/index.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
 import { breakProtocol, brokenProtocols } from './broken-protocols.ts';
 
 const names = conformanceCases(raft).map(({ name }) => name);

@@ -4,12 +4,12 @@
  */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { checkingClaims, ProtocolCluster } from '../../src/conformance/index.ts';
-import { encodeHardState as encodePromise } from '../../src/multi-paxos/hard-state.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { Effect, Outgoing, Protocol, RecoveredState, Reign } from '../../src/protocol.ts';
-import { encodeHardState as encodeTerm } from '../../src/raft/hard-state.ts';
-import { raft } from '../../src/raft/raft.ts';
+import { checkingClaims, ProtocolCluster } from '../../src/protocols/conformance/index.ts';
+import { encodeHardState as encodePromise } from '../../src/protocols/multi-paxos/hard-state.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Effect, Outgoing, Protocol, RecoveredState, Reign } from '../../src/protocols/protocol.ts';
+import { encodeHardState as encodeTerm } from '../../src/protocols/raft/hard-state.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
 import { accept, ballot, entry, heartbeat, prepare, slot } from '../multi-paxos/member.ts';
 import { appendOf, entriesOf } from '../raft/lone-server.ts';
 

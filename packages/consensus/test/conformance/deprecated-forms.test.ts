@@ -1,8 +1,8 @@
 /** The forms of the first release still work. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { InvariantMemory, ProtocolCluster, SafetyChecks } from '../../src/conformance/index.ts';
-import { raft } from '../../src/raft/raft.ts';
+import { InvariantMemory, ProtocolCluster, SafetyChecks } from '../../src/protocols/conformance/index.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
 
 test('InvariantMemory takes and has `appointed`', () => {
   const appointed = 'a' as NodeId;

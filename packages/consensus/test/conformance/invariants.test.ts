@@ -1,8 +1,12 @@
 /** Each safety property goes red on the story that breaks it, and stays green on the one that nearly does. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { checkInvariants, InvariantMemory, type NodeView } from '../../src/conformance/invariants/index.ts';
-import type { Entry, LogIndex, Reign, Role } from '../../src/protocol.ts';
+import {
+  checkInvariants,
+  InvariantMemory,
+  type NodeView,
+} from '../../src/protocols/conformance/invariants/index.ts';
+import type { Entry, LogIndex, Reign, Role } from '../../src/protocols/protocol.ts';
 
 interface Sketch {
   readonly life?: number;

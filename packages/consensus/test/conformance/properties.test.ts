@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { conformanceCases, explore, ProtocolCluster } from '../../src/conformance/index.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { Protocol } from '../../src/protocol.ts';
-import { raft } from '../../src/raft/raft.ts';
+import { conformanceCases, explore, ProtocolCluster } from '../../src/protocols/conformance/index.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Protocol } from '../../src/protocols/protocol.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
 
 const forgetsVotes: typeof raft = {
   ...raft,

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { inspect } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { EtcdClient } from '../../src/store/etcd/etcd-client.ts';
+import { EtcdClient } from '../../src/platform/stores/etcd/etcd-client.ts';
 
 /** Sends a request to a member that accepts connections and says nothing, like a frozen process. */
 async function callSilentMember(scheme: string) {

@@ -1,8 +1,8 @@
 /** The checks of `storage.etcd`. */
 import { resolve } from 'node:path';
 import { expect, expectTypeOf, test } from 'vitest';
-import type { EtcdRestoreOptions } from '../../src/maintenance/backup/options.ts';
-import { checkEtcdOptions } from '../../src/options/etcd-options.ts';
+import type { EtcdRestoreOptions } from '../../src/cluster/maintenance/backup/options.ts';
+import { checkEtcdOptions } from '../../src/platform/stores/etcd-options.ts';
 
 const plain = { endpoints: ['http://127.0.0.1:2379'], prefix: '/shop' };
 const secure = { ...plain, endpoints: ['https://127.0.0.1:2379'] };

@@ -5,12 +5,12 @@ import { once } from 'node:events';
 import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { openEtcdStore } from '../../src/store/etcd/etcd-store.ts';
-import { keysOf } from '../../src/store/format/keys.ts';
+import { openEtcdStore } from '../../src/platform/stores/etcd/etcd-store.ts';
+import { keysOf } from '../../src/platform/stores/keys.ts';
+import { requestMsMax } from '../../src/platform/stores/store.ts';
 import { logStart } from '../../src/store/format/values.ts';
 import { readChunks } from '../../src/store/log/chunks.ts';
 import { readRecords } from '../../src/store/log/read-log.ts';
-import { requestMsMax } from '../../src/store/store.ts';
 
 /** A member that answers every request with an error that names its address. @returns its port */
 async function member(host: string, port = 0, delayMs = 0): Promise<number> {

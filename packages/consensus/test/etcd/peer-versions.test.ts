@@ -1,6 +1,6 @@
 /** The check that replaces a version range in the manifest. */
 import { expect, test } from 'vitest';
-import { requireSupportedPeer } from '../../src/store/etcd/peer-versions.ts';
+import { requireSupportedPeer } from '../../src/platform/stores/etcd/peer-versions.ts';
 
 test.each(['7.5.0', '7.10.1', '8.0.0'])('protobufjs %s is accepted', (version) => {
   expect(() => requireSupportedPeer('protobufjs', version)).not.toThrow();

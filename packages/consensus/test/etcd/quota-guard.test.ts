@@ -1,6 +1,6 @@
 /** What an instance concludes from the measurements of etcd. */
 import { expect, test } from 'vitest';
-import { keysOf } from '../../src/store/format/keys.ts';
+import { keysOf } from '../../src/platform/stores/keys.ts';
 import { QuotaGuard } from '../../src/store/node/quota-guard.ts';
 
 /** With a quota of 100 bytes. */

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
 import { etcdServer, etcdVersion, planEtcdMembers } from '../../../bench/dist/peers/etcd-members.js';
 import { type Member, type MemberPlan, startMember } from '../../../bench/dist/peers/member-processes.js';
-import type { EtcdOptions } from '../../src/options/etcd-options.ts';
+import type { EtcdOptions } from '../../src/platform/stores/etcd-options.ts';
 
 const execute = promisify(execFile);
 

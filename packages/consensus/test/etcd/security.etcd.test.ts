@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { openEtcdStore, type Store } from '@quorate/consensus/internal';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import type { EtcdOptions } from '../../src/options/etcd-options.ts';
-import { credentialWarnings } from '../../src/options/store-credentials.ts';
+import type { EtcdOptions } from '../../src/platform/stores/etcd-options.ts';
+import { credentialWarnings } from '../../src/platform/stores/store-credentials.ts';
 import { authorityIn } from './certificates.ts';
 import { eventually, RealEtcd } from './real-etcd.ts';
 

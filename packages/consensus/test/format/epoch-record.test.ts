@@ -2,7 +2,7 @@
 import { encodeValue, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { type EpochRecord, epochLogRecord, recoverEpochRecord } from '../../src/format/epoch.ts';
-import type { LogIndex } from '../../src/protocol.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 const epochRecord: EpochRecord = {

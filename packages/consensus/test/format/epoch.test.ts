@@ -18,7 +18,7 @@ import {
   type VotingRole,
   votingRoleIn,
 } from '../../src/format/epoch.ts';
-import type { LogIndex, ProtocolStatus, Role } from '../../src/protocol.ts';
+import type { LogIndex, ProtocolStatus, Role } from '../../src/protocols/protocol.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 const node = (name: string): NodeId => name as NodeId;

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { effectsVersion, newestEffectsVersion } from '../../src/format/effects-version.ts';
 import type { Versions } from '../../src/format/guest-versions.ts';
 import { NodeMachines } from '../../src/node/node-machines.ts';
-import { upgradeHolds } from '../../src/state/machine-versions.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import { upgradeHolds } from '../../src/replication/state/machine-versions.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 
 test('a shared directory stays at level 3 while a process that tells no level could take over', () => {
   const parts = [{ guestSocket: '/data/socket' }] as unknown as ConstructorParameters<typeof NodeMachines>;

@@ -8,10 +8,10 @@ import {
   encodeStamped,
   encodeStop,
 } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defaultSessionLimits } from '../../src/state/session-table.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defaultSessionLimits } from '../../src/replication/state/session-table.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 function stateOf(apply: () => unknown, payloads: readonly Uint8Array[]): ReplicatedState {

@@ -8,7 +8,7 @@ import {
   type GivenUpBy,
   givenUpError,
   type Progress,
-} from '../../src/groups/admin-operation.ts';
+} from '../../src/client/groups/admin-operation.ts';
 
 let clock: ManualClock;
 beforeEach(() => {

@@ -1,6 +1,11 @@
 /** The messages to a member that is catching up grow while it keeps up, and stay small otherwise. */
 import { describe, expect, test } from 'vitest';
-import { notePiece, pageBytes, pieceBytes, pieceBytesMin } from '../../src/leadership/flow-control.ts';
+import {
+  notePiece,
+  pageBytes,
+  pieceBytes,
+  pieceBytesMin,
+} from '../../src/protocols/leadership/flow-control.ts';
 
 const heartbeatMs = 100;
 const bytesMax = 2 ** 20;

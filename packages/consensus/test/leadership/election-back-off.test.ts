@@ -1,6 +1,10 @@
 /** How long a node whose disk has stalled leaves elections to the others. */
 import { expect, test } from 'vitest';
-import { mayStand, newElectionBackOff, noteDiskStalled } from '../../src/leadership/election-back-off.ts';
+import {
+  mayStand,
+  newElectionBackOff,
+  noteDiskStalled,
+} from '../../src/protocols/leadership/election-back-off.ts';
 
 test.each([
   { doublingsMax: 6, stalls: 1, waitMs: 600 },

@@ -1,6 +1,6 @@
 /** How much may be under way to one peer. */
 import { expect, test } from 'vitest';
-import { isWindowOpen } from '../../src/leadership/flow-control.ts';
+import { isWindowOpen } from '../../src/protocols/leadership/flow-control.ts';
 
 test.each([
   { messages: 0, bytes: 0, isOpen: true },

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
 import {
   endLease,
   holdsLease,
@@ -12,10 +12,10 @@ import {
   noteRoundSent,
   renewLease,
   sticksToLeader,
-} from '../../src/leadership/leader-lease.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { Protocol } from '../../src/protocol.ts';
-import { raft } from '../../src/raft/raft.ts';
+} from '../../src/protocols/leadership/leader-lease.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Protocol } from '../../src/protocols/protocol.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
 
 const leaseMs = 100;
 

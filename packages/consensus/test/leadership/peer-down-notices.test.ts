@@ -1,8 +1,8 @@
 /** Followers of a leader that has ended stand in turn. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { ownTurnMs } from '../../src/leadership/peer-down-notices.ts';
-import type { ProtocolOptions } from '../../src/protocol.ts';
+import { ownTurnMs } from '../../src/protocols/leadership/peer-down-notices.ts';
+import type { ProtocolOptions } from '../../src/protocols/protocol.ts';
 
 test('the first of those that are left stands at once, and each further one a fifth of a heartbeat later', () => {
   const members = ['a', 'b', 'c', 'd'] as readonly string[] as readonly NodeId[];

@@ -1,7 +1,7 @@
 /** Reads that a round confirms: each by one that was sent after it was asked, and answered in the order of asking. */
 import { expect, test } from 'vitest';
-import { ReadConfirmation } from '../../src/leadership/read-confirmation.ts';
-import type { LogIndex } from '../../src/protocol.ts';
+import { ReadConfirmation } from '../../src/protocols/leadership/read-confirmation.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
 
 const at = (index: number): LogIndex => index as LogIndex;
 

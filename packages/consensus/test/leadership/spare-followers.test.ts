@@ -2,11 +2,11 @@
 /** What a leader holds back from the followers that its quorum does not need, and when it stops doing so. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { runChaos } from '../../src/conformance/chaos.ts';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { Protocol } from '../../src/protocol.ts';
-import { raft } from '../../src/raft/raft.ts';
+import { runChaos } from '../../src/protocols/conformance/chaos.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Protocol } from '../../src/protocols/protocol.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
 
 type Cluster = ProtocolCluster<unknown, unknown>;
 const protocols = [raft, multiPaxos] as unknown as Protocol<unknown, unknown>[];

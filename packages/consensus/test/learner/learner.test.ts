@@ -6,10 +6,10 @@ import type { NodeId } from '@quorate/core';
 import { seededRandom } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { hasCaughtUp, pageFor } from '../../src/learner/catch-up-source.ts';
-import { learnerOn } from '../../src/learner/learner.ts';
-import { decodeMessage, encodeMessage, type LearnerMessage } from '../../src/learner/message.ts';
-import type { Effect, Entry, Input, LogIndex, ProtocolStatus, Reign } from '../../src/protocol.ts';
+import { hasCaughtUp, pageFor } from '../../src/protocols/learner/catch-up-source.ts';
+import { learnerOn } from '../../src/protocols/learner/learner.ts';
+import { decodeMessage, encodeMessage, type LearnerMessage } from '../../src/protocols/learner/message.ts';
+import type { Effect, Entry, Input, LogIndex, ProtocolStatus, Reign } from '../../src/protocols/protocol.ts';
 
 const [a, b, c, d] = ['a', 'b', 'c', 'd'] as [NodeId, NodeId, NodeId, NodeId];
 const at = (index: number): LogIndex => index as LogIndex;

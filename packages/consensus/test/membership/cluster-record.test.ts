@@ -2,8 +2,11 @@
 import { type NodeId, seededRandom } from '@quorate/core';
 import { type File, MemoryFileSystem, type OpenMode, openNodeDirectory } from '@quorate/storage';
 import { beforeEach, expect, test } from 'vitest';
-import { type ClusterIdentity, openClusterDirectory } from '../../src/membership/cluster-directory.ts';
-import { ClusterRecord } from '../../src/membership/cluster-record.ts';
+import {
+  type ClusterIdentity,
+  openClusterDirectory,
+} from '../../src/cluster/membership/cluster-directory.ts';
+import { ClusterRecord } from '../../src/cluster/membership/cluster-record.ts';
 
 const [a, b, c] = ['a', 'b', 'c'] as [NodeId, NodeId, NodeId];
 const first: ClusterIdentity = {

@@ -1,8 +1,8 @@
 /** A replacement counts as done only when the member has reported its vote. Otherwise the next loss costs the quorum. */
 import { type NodeId, systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { AdminOperation } from '../../src/groups/admin-operation.ts';
-import { GroupFollower } from '../../src/membership/group-follower.ts';
+import { AdminOperation } from '../../src/client/groups/admin-operation.ts';
+import { GroupFollower } from '../../src/cluster/membership/group-follower.ts';
 import { scriptedNodes } from '../cluster/scripted-nodes.ts';
 
 const node = 'b' as NodeId;

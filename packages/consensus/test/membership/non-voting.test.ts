@@ -1,8 +1,8 @@
 /** Which joining nodes the app is warned of after a start. */
 import { CodedError, type NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { nonVotingWarning } from '../../src/cluster/membership/non-voting.ts';
 import type { ReplicaStatus } from '../../src/format/message.ts';
-import { nonVotingWarning } from '../../src/membership/non-voting.ts';
 
 const [a, b] = ['a', 'b'] as [NodeId, NodeId];
 

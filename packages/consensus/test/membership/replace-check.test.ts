@@ -1,9 +1,9 @@
 /** Whether the others can do without a member, by their latest reports. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { mayVote } from '../../src/client/groups/epoch-order.ts';
+import { isQuorumWithout } from '../../src/cluster/membership/replace-check.ts';
 import type { ReplicaStatus } from '../../src/format/message.ts';
-import { mayVote } from '../../src/groups/epoch-order.ts';
-import { isQuorumWithout } from '../../src/membership/replace-check.ts';
 
 const named = (names: string): NodeId[] => [...names] as NodeId[];
 

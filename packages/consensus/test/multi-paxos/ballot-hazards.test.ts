@@ -1,8 +1,8 @@
 /** Published hazards of ballots and values, played through a cluster: what an acceptance binds, and what is adopted. */
 import { describe, expect, test } from 'vitest';
-import { type Envelope, ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import { type Envelope, ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 
 type State = ReturnType<typeof multiPaxos.start>;
 type Message = MultiPaxosMessage;

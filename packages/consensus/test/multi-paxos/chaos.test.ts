@@ -1,9 +1,9 @@
 // @module-tag slow
 import { describe, expect, test } from 'vitest';
-import { type ChaosReport, type ChaosSettings, runChaos } from '../../src/conformance/chaos.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { MultiPaxosState } from '../../src/multi-paxos/state.ts';
+import { type ChaosReport, type ChaosSettings, runChaos } from '../../src/protocols/conformance/chaos.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { MultiPaxosState } from '../../src/protocols/multi-paxos/state.ts';
 
 const nothing: ChaosReport = {
   accepted: 0,

@@ -1,10 +1,14 @@
 // @module-tag slow
 /** How long everything may take while ballots pass and nothing is chosen. */
 import { expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { Slot } from '../../src/multi-paxos/ballot.ts';
-import { backOffFactor, type FailedBallots, noteBallotPassed } from '../../src/multi-paxos/failed-ballots.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { Slot } from '../../src/protocols/multi-paxos/ballot.ts';
+import {
+  backOffFactor,
+  type FailedBallots,
+  noteBallotPassed,
+} from '../../src/protocols/multi-paxos/failed-ballots.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 
 const slot = (number: number): Slot => number as Slot;
 const blank = (): FailedBallots => ({ count: 0, chosenUpTo: slot(0), lastAtMs: 0 });

@@ -2,9 +2,9 @@
 /** Uneven quorums at work: who may go on, and who may take over. [FlexiblePaxos] */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 
 type State = ReturnType<typeof multiPaxos.start>;
 

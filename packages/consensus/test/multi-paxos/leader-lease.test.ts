@@ -1,10 +1,10 @@
 /** The leader lease of Multi-Paxos: what gives it, what ends it, and how long acceptors stick to their leader. [PaxosLive §5.2] */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import type { Ballot } from '../../src/multi-paxos/ballot.ts';
-import { roundOf } from '../../src/multi-paxos/ballot.ts';
-import { leaderHasTransferred } from '../../src/multi-paxos/stability.ts';
-import type { ProtocolOptions } from '../../src/protocol.ts';
+import type { Ballot } from '../../src/protocols/multi-paxos/ballot.ts';
+import { roundOf } from '../../src/protocols/multi-paxos/ballot.ts';
+import { leaderHasTransferred } from '../../src/protocols/multi-paxos/stability.ts';
+import type { ProtocolOptions } from '../../src/protocols/protocol.ts';
 import { accept, accepted, ballot, entry, heartbeat, Member, prepare, slot } from './member.ts';
 
 const members3 = ['a', 'b', 'c'];

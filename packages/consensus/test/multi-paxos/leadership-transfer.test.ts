@@ -1,10 +1,10 @@
 /** The leadership transfer of the lead: in order, without a pause, and harmless when it fails. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { type ClusterSettings, ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { Effect } from '../../src/protocol.ts';
+import { type ClusterSettings, ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Effect } from '../../src/protocols/protocol.ts';
 import { accept, ballot, entry, heartbeat, Member } from './member.ts';
 
 type State = ReturnType<typeof multiPaxos.start>;

@@ -4,8 +4,8 @@
  */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 
 /** @returns how far it came; throws when a read misses what was chosen before it */
 function play(seed: number): 'not so far' | 'n4 leads' | 'n4 leads nobody' {

@@ -1,12 +1,12 @@
 /** One member of a Multi-Paxos group, driven by hand: its disk syncs when told, its messages go nowhere. */
 import type { NodeId } from '@quorate/core';
-import { checkingClaims } from '../../src/conformance/claims/checking-claims.ts';
-import { DurableStore } from '../../src/conformance/durable-store.ts';
-import type { Ballot, Slot } from '../../src/multi-paxos/ballot.ts';
-import { ballotOf, noBallot } from '../../src/multi-paxos/ballot.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { Effect, Entry, Input, ProtocolOptions } from '../../src/protocol.ts';
+import { checkingClaims } from '../../src/protocols/conformance/claims/checking-claims.ts';
+import { DurableStore } from '../../src/protocols/conformance/durable-store.ts';
+import type { Ballot, Slot } from '../../src/protocols/multi-paxos/ballot.ts';
+import { ballotOf, noBallot } from '../../src/protocols/multi-paxos/ballot.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Effect, Entry, Input, ProtocolOptions } from '../../src/protocols/protocol.ts';
 
 const checked = checkingClaims(multiPaxos);
 

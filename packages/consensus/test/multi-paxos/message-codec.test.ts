@@ -1,8 +1,8 @@
 import { hasCode } from '@quorate/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { decodeMessage, encodeMessage } from '../../src/multi-paxos/message-codec.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { decodeMessage, encodeMessage } from '../../src/protocols/multi-paxos/message-codec.ts';
 import { accept, accepted, ballot, bytes, entry, heartbeat, prepare, slot } from './member.ts';
 
 const own = ballot(4, 1);

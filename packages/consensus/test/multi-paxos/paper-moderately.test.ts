@@ -8,13 +8,13 @@
  */
 import type { NodeId } from '@quorate/core';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { runChaos } from '../../src/conformance/chaos.ts';
-import type { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import { type Ballot, noSlot, proposerOf } from '../../src/multi-paxos/ballot.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { MultiPaxosState } from '../../src/multi-paxos/state.ts';
-import type { Effect, Entry } from '../../src/protocol.ts';
+import { runChaos } from '../../src/protocols/conformance/chaos.ts';
+import type { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import { type Ballot, noSlot, proposerOf } from '../../src/protocols/multi-paxos/ballot.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { MultiPaxosState } from '../../src/protocols/multi-paxos/state.ts';
+import type { Effect, Entry } from '../../src/protocols/protocol.ts';
 import {
   accept,
   accepted,

@@ -1,8 +1,8 @@
 /** A sequence of instances and their leader, sentence by sentence. [PaxosSimple §3] */
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { Ballot } from '../../src/multi-paxos/ballot.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { Ballot } from '../../src/protocols/multi-paxos/ballot.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 import { accept, accepted, ballot, entry, Member, prepare } from './member.ts';
 
 const high: Ballot = ballot(7, 2);

@@ -1,7 +1,7 @@
 /** The sentences of the papers, each as a test of one member. */
 import { describe, expect, test } from 'vitest';
-import { noSlot, roundOf } from '../../src/multi-paxos/ballot.ts';
-import { decodeHardState } from '../../src/multi-paxos/hard-state.ts';
+import { noSlot, roundOf } from '../../src/protocols/multi-paxos/ballot.ts';
+import { decodeHardState } from '../../src/protocols/multi-paxos/hard-state.ts';
 import {
   accept,
   accepted,

@@ -1,9 +1,9 @@
 /** Quiescence: an idle group sends nothing, and wakes for everything that matters. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { type ClusterSettings, ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import { type ClusterSettings, ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 import { accept, ballot, entry, heartbeat, Member } from './member.ts';
 
 type State = ReturnType<typeof multiPaxos.start>;

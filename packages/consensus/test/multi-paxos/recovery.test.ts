@@ -1,10 +1,10 @@
 /** What a member takes from its disk, and what it refuses to believe. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { noBallot, noSlot } from '../../src/multi-paxos/ballot.ts';
-import { encodeHardState } from '../../src/multi-paxos/hard-state.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { RecoveredState } from '../../src/protocol.ts';
+import { noBallot, noSlot } from '../../src/protocols/multi-paxos/ballot.ts';
+import { encodeHardState } from '../../src/protocols/multi-paxos/hard-state.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { RecoveredState } from '../../src/protocols/protocol.ts';
 import { ballot, entry, Member, promise, slot } from './member.ts';
 
 const options = {

@@ -1,23 +1,34 @@
 /** The small rules of Multi-Paxos: tables for the pure ones, twins that are plainly right for the books. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { acceptorCount, hasAcceptor, noAcceptors, withAcceptor } from '../../src/multi-paxos/acceptor-set.ts';
-import { ballotAbove, ballotOf, noBallot, proposerOf, roundOf } from '../../src/multi-paxos/ballot.ts';
-import { AcceptanceTally, knownChosenUpTo } from '../../src/multi-paxos/chosen-rule.ts';
-import { decodeHardState, encodeHardState } from '../../src/multi-paxos/hard-state.ts';
+import {
+  acceptorCount,
+  hasAcceptor,
+  noAcceptors,
+  withAcceptor,
+} from '../../src/protocols/multi-paxos/acceptor-set.ts';
+import {
+  ballotAbove,
+  ballotOf,
+  noBallot,
+  proposerOf,
+  roundOf,
+} from '../../src/protocols/multi-paxos/ballot.ts';
+import { AcceptanceTally, knownChosenUpTo } from '../../src/protocols/multi-paxos/chosen-rule.ts';
+import { decodeHardState, encodeHardState } from '../../src/protocols/multi-paxos/hard-state.ts';
 import {
   canElectAndChoose,
   isPhase1Quorum,
   isPhase2Quorum,
   phaseQuorums,
-} from '../../src/multi-paxos/phase-quorums.ts';
-import { mayAccept, mayPromise, promiseAfterAccept } from '../../src/multi-paxos/promise-rule.ts';
-import { readIndex } from '../../src/multi-paxos/read-index.ts';
-import { confirmedRound } from '../../src/multi-paxos/round-confirmation.ts';
-import { SlotLog } from '../../src/multi-paxos/slot-log.ts';
-import { canReportFrom } from '../../src/multi-paxos/stability.ts';
-import { ReportedValues } from '../../src/multi-paxos/value-adoption.ts';
-import type { Entry } from '../../src/protocol.ts';
+} from '../../src/protocols/multi-paxos/phase-quorums.ts';
+import { mayAccept, mayPromise, promiseAfterAccept } from '../../src/protocols/multi-paxos/promise-rule.ts';
+import { readIndex } from '../../src/protocols/multi-paxos/read-index.ts';
+import { confirmedRound } from '../../src/protocols/multi-paxos/round-confirmation.ts';
+import { SlotLog } from '../../src/protocols/multi-paxos/slot-log.ts';
+import { canReportFrom } from '../../src/protocols/multi-paxos/stability.ts';
+import { ReportedValues } from '../../src/protocols/multi-paxos/value-adoption.ts';
+import type { Entry } from '../../src/protocols/protocol.ts';
 import { ballot, entry, slot, textOf } from './member.ts';
 
 const anyBallot = fc

@@ -1,10 +1,14 @@
 // @module-tag slow
 /** Published hazards, played through a cluster message by message. The safety checks run after every step. */
 import { describe, expect, test } from 'vitest';
-import { type ClusterSettings, type Envelope, ProtocolCluster } from '../../src/conformance/cluster.ts';
-import { noSlot } from '../../src/multi-paxos/ballot.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import {
+  type ClusterSettings,
+  type Envelope,
+  ProtocolCluster,
+} from '../../src/protocols/conformance/cluster.ts';
+import { noSlot } from '../../src/protocols/multi-paxos/ballot.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 
 type State = ReturnType<typeof multiPaxos.start>;
 type Message = MultiPaxosMessage;

@@ -1,10 +1,14 @@
 // @module-tag slow
 /** Hazards of slowness: disks that stall, threads that pause, clocks that drift, and nodes that come back under load. */
 import { describe, expect, test } from 'vitest';
-import { type ClusterSettings, type Envelope, ProtocolCluster } from '../../src/conformance/cluster.ts';
-import { LocalClock } from '../../src/conformance/local-clock.ts';
-import type { MultiPaxosMessage } from '../../src/multi-paxos/message.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
+import {
+  type ClusterSettings,
+  type Envelope,
+  ProtocolCluster,
+} from '../../src/protocols/conformance/cluster.ts';
+import { LocalClock } from '../../src/protocols/conformance/local-clock.ts';
+import type { MultiPaxosMessage } from '../../src/protocols/multi-paxos/message.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
 import { accepted, ballot, entry, heartbeat, Member, slot } from './member.ts';
 
 type State = ReturnType<typeof multiPaxos.start>;

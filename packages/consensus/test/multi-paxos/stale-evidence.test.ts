@@ -1,8 +1,8 @@
 /** A promise, an acceptance or a completed write counts only for the ballot and the slots for which it was given. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { decodeHardState } from '../../src/multi-paxos/hard-state.ts';
-import { Outbox } from '../../src/multi-paxos/outbox.ts';
+import { decodeHardState } from '../../src/protocols/multi-paxos/hard-state.ts';
+import { Outbox } from '../../src/protocols/multi-paxos/outbox.ts';
 import { accept, accepted, ballot, entry, heartbeat, Member, prepare, promise, slot } from './member.ts';
 
 const [ofA, ofC] = [ballot(4, 0), ballot(7, 2)];

@@ -2,8 +2,8 @@
 import { newSecret } from '@quorate/core/internal';
 import { MemoryFileSystem } from '@quorate/storage';
 import { expect, test } from 'vitest';
+import { checkOptions } from '../../src/cluster/options/options.ts';
 import { clientWith, parseClientList, readClientList } from '../../src/format/client-list.ts';
-import { checkOptions } from '../../src/options/options.ts';
 
 const report = { name: 'report', credentials: ['key:5f0c1d2e3a4b6978'], read: ['shop', '@files'] };
 const web = { name: 'web', credentials: ['CN=web', 'DNS:wéb.example'], write: ['cart', 'tenant-*'] };

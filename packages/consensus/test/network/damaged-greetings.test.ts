@@ -18,11 +18,11 @@ import { encodeControlFrame, frameBytesMax, frameTypes, headerBytes } from '../.
 import { manualClock } from '../../../core/test/manual-clock.ts';
 import { MemoryStream } from '../../../core/test/socket/memory-stream.ts';
 import { mutated } from '../../../core/test/wire/fuzzing.ts';
+import { discover } from '../../src/cluster/hosts/machines/discovery.ts';
+import { foundOrJoin } from '../../src/cluster/hosts/machines/founder.ts';
 import { needsFullSecret } from '../../src/format/access.ts';
-import { discover } from '../../src/hosts/machines/discovery.ts';
-import { foundOrJoin } from '../../src/hosts/machines/founder.ts';
-import { MemberMesh } from '../../src/network/member-mesh.ts';
-import { PeerEvidence } from '../../src/network/peer-evidence.ts';
+import { MemberMesh } from '../../src/node/network/member-mesh.ts';
+import { PeerEvidence } from '../../src/node/network/peer-evidence.ts';
 
 const mutations = 2_000;
 const [a, b, c] = ['a', 'b', 'c'] as [NodeId, NodeId, NodeId];

@@ -1,6 +1,6 @@
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { familyWarnings, loopbackWarnings } from '../../src/hosts/machines/loopback-name.ts';
+import { familyWarnings, loopbackWarnings } from '../../src/cluster/hosts/machines/loopback-name.ts';
 
 const [a, b] = ['a', 'b'] as [NodeId, NodeId];
 

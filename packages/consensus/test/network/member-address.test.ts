@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MemberAddress } from '../../src/network/member-address.ts';
+import { MemberAddress } from '../../src/node/network/member-address.ts';
 
 function failingAttempts(address: MemberAddress, count: number): string[] {
   return Array.from({ length: count }, () => {

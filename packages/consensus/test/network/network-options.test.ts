@@ -1,9 +1,9 @@
 import { inspect } from 'node:util';
 import { clientSecretOf, newSecret, splitSecrets } from '@quorate/core/internal';
 import { expect, test } from 'vitest';
-import { checkConnectOptions } from '../../src/options/connect-options.ts';
-import { optionWarnings } from '../../src/options/option-warnings.ts';
-import { type ClusterOptions, checkOptions } from '../../src/options/options.ts';
+import { checkConnectOptions } from '../../src/cluster/options/connect-options.ts';
+import { optionWarnings } from '../../src/cluster/options/option-warnings.ts';
+import { type ClusterOptions, checkOptions } from '../../src/cluster/options/options.ts';
 
 const secret = 'a secret that has enough characters in it';
 const nodes = { b: '[::1]:7400', a: 'one.example:7400' };

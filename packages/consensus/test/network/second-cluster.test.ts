@@ -5,11 +5,11 @@ import { type FileSystem, MemoryFileSystem, nodeFileSystem, writeSealed } from '
 import { describe, expect, test } from 'vitest';
 import { manualClock } from '../../../core/test/manual-clock.ts';
 import { MemoryStream } from '../../../core/test/socket/memory-stream.ts';
-import { discover } from '../../src/hosts/machines/discovery.ts';
-import { foundOrJoin } from '../../src/hosts/machines/founder.ts';
-import { MemberMesh } from '../../src/network/member-mesh.ts';
-import { PeerEvidence } from '../../src/network/peer-evidence.ts';
-import { PeersFile } from '../../src/network/peers-file.ts';
+import { discover } from '../../src/cluster/hosts/machines/discovery.ts';
+import { foundOrJoin } from '../../src/cluster/hosts/machines/founder.ts';
+import { MemberMesh } from '../../src/node/network/member-mesh.ts';
+import { PeerEvidence } from '../../src/node/network/peer-evidence.ts';
+import { PeersFile } from '../../src/node/network/peers-file.ts';
 
 const namesOf = (letters: string) => [...letters] as NodeId[];
 const addressesOf = (letters: string) => namesOf(letters).map((node) => [node, `${node}.test:1`] as const);

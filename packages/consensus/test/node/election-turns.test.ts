@@ -2,11 +2,11 @@
 import type { NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
 import { ElectionTurns, electionsAtOnce } from '../../src/node/election-turns.ts';
-import type { Effect, LogIndex, Protocol, ProtocolOptions, Reign } from '../../src/protocol.ts';
-import { raft } from '../../src/raft/raft.ts';
-import { firstTurnMs } from '../../src/replica/open-replica.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Effect, LogIndex, Protocol, ProtocolOptions, Reign } from '../../src/protocols/protocol.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
+import { firstTurnMs } from '../../src/replication/replica/open-replica.ts';
 
 const members = ['a', 'b', 'c'] as NodeId[];
 const timeouts = [150, 300] as const;

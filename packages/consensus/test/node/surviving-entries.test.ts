@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type SurvivingLog, survivingEntries } from '../../src/node/surviving-entries.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
 
 /** A log with these reigns from index 1 on, where 0 is a gap. */
 function logOf(reigns: readonly number[]): SurvivingLog {

@@ -1,7 +1,7 @@
 /** The options under `storage.postgres`. */
 import { expect, test } from 'vitest';
-import { checkPostgresOptions, endpointOf } from '../../src/options/postgres-options.ts';
-import { checkStoreOptions } from '../../src/options/store-options.ts';
+import { checkPostgresOptions, endpointOf } from '../../src/platform/stores/postgres-options.ts';
+import { checkStoreOptions } from '../../src/platform/stores/store-options.ts';
 
 const url = 'postgres://shop:hunter2@db.example/shop';
 

@@ -2,7 +2,7 @@
 import type { NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { isMajority, majorityReached, majoritySize } from '../../src/quorum/majority.ts';
+import { isMajority, majorityReached, majoritySize } from '../../src/protocols/quorum/majority.ts';
 
 const sizes = [1, 2, 3, 4, 5, 6, 7, 8, 9];
 const membersOf = (count: number): NodeId[] => Array.from({ length: count }, (_, at) => `n${at}` as NodeId);

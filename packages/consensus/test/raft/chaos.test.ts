@@ -1,11 +1,11 @@
 // @module-tag slow
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { type ChaosReport, type ChaosSettings, runChaos } from '../../src/conformance/chaos.ts';
-import type { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { Effect } from '../../src/protocol.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
-import { type RaftState, raft } from '../../src/raft/raft.ts';
+import { type ChaosReport, type ChaosSettings, runChaos } from '../../src/protocols/conformance/chaos.ts';
+import type { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { Effect } from '../../src/protocols/protocol.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
+import { type RaftState, raft } from '../../src/protocols/raft/raft.ts';
 
 const nothing: ChaosReport = {
   accepted: 0,

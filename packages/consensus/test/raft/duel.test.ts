@@ -6,11 +6,11 @@
  */
 import { seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import { hasPrecedence } from '../../src/raft/election-restriction.ts';
-import type { LogPosition, Term } from '../../src/raft/log.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
-import { type RaftState, raft } from '../../src/raft/raft.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import { hasPrecedence } from '../../src/protocols/raft/election-restriction.ts';
+import type { LogPosition, Term } from '../../src/protocols/raft/log.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
+import { type RaftState, raft } from '../../src/protocols/raft/raft.ts';
 import { LoneServer } from './lone-server.ts';
 
 const at = (index: number, term: number): LogPosition => ({ index: index as never, term: term as Term });

@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from 'vitest';
-import type { Effect, LogIndex } from '../../src/protocol.ts';
-import { Durability, type WriteContext } from '../../src/raft/durability.ts';
-import type { Term } from '../../src/raft/log.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
+import type { Effect, LogIndex } from '../../src/protocols/protocol.ts';
+import { Durability, type WriteContext } from '../../src/protocols/raft/durability.ts';
+import type { Term } from '../../src/protocols/raft/log.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
 import { entriesOf } from './lone-server.ts';
 
 let durability: Durability;

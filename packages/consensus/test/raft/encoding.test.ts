@@ -1,9 +1,9 @@
 import { hasCode } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { decodeHardState, encodeHardState } from '../../src/raft/hard-state.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
-import { decodeMessage, encodeMessage } from '../../src/raft/message-codec.ts';
+import { decodeHardState, encodeHardState } from '../../src/protocols/raft/hard-state.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
+import { decodeMessage, encodeMessage } from '../../src/protocols/raft/message-codec.ts';
 import { appendOf, type Untyped } from './lone-server.ts';
 
 const messages: readonly Untyped<RaftMessage>[] = [

@@ -2,12 +2,12 @@
 /** Flow control: what a slow, a silent or a returning follower costs its leader. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { LogIndex } from '../../src/protocol.ts';
-import { appendLimits, hasRoom } from '../../src/raft/flow-control.ts';
-import { InFlight } from '../../src/raft/in-flight.ts';
-import type { Append } from '../../src/raft/message.ts';
-import { raft } from '../../src/raft/raft.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import { appendLimits, hasRoom } from '../../src/protocols/raft/flow-control.ts';
+import { InFlight } from '../../src/protocols/raft/in-flight.ts';
+import type { Append } from '../../src/protocols/raft/message.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
 import { LoneServer } from './lone-server.ts';
 
 describe('what is under way', () => {

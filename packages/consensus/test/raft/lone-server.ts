@@ -4,12 +4,12 @@
  * What the server writes waits until `sync`; what it says is what the test reads from `said`.
  */
 import type { NodeId } from '@quorate/core';
-import { checkingClaims } from '../../src/conformance/claims/checking-claims.ts';
-import type { Effect, Entry, Input, LogIndex, ProtocolOptions, Reign } from '../../src/protocol.ts';
-import { encodeHardState } from '../../src/raft/hard-state.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
-import { raft } from '../../src/raft/raft.ts';
-import type { RaftState } from '../../src/raft/state.ts';
+import { checkingClaims } from '../../src/protocols/conformance/claims/checking-claims.ts';
+import type { Effect, Entry, Input, LogIndex, ProtocolOptions, Reign } from '../../src/protocols/protocol.ts';
+import { encodeHardState } from '../../src/protocols/raft/hard-state.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
+import type { RaftState } from '../../src/protocols/raft/state.ts';
 
 const checked = checkingClaims(raft);
 

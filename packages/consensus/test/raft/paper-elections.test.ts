@@ -3,12 +3,12 @@
 import type { NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import { isAtLeastAsUpToDate } from '../../src/raft/election-restriction.ts';
-import type { LogPosition } from '../../src/raft/log.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
-import { type RaftState, raft } from '../../src/raft/raft.ts';
-import { roleTable } from '../../src/raft/role-table.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import { isAtLeastAsUpToDate } from '../../src/protocols/raft/election-restriction.ts';
+import type { LogPosition } from '../../src/protocols/raft/log.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
+import { type RaftState, raft } from '../../src/protocols/raft/raft.ts';
+import { roleTable } from '../../src/protocols/raft/role-table.ts';
 import { appendOf, LoneServer } from './lone-server.ts';
 
 const clusterOf = (nodes: number, seed = 1): ProtocolCluster<RaftState, RaftMessage> =>

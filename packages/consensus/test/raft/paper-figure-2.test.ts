@@ -1,7 +1,7 @@
 /** The condensed summary of Raft, rule by rule and in its order. [Raft fig. 2] */
 import { describe, expect, test } from 'vitest';
-import type { LogIndex } from '../../src/protocol.ts';
-import { decodeHardState } from '../../src/raft/hard-state.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import { decodeHardState } from '../../src/protocols/raft/hard-state.ts';
 import { appendOf, LoneServer } from './lone-server.ts';
 
 const voteRequest = (term: number, last: readonly [index: number, term: number]) =>

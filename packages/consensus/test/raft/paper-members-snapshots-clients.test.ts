@@ -6,9 +6,9 @@
  * the protocol; of figure 13 the receiver's rules for the whole snapshot apply. Exactly-once is the sessions'.
  */
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
-import { type RaftState, raft } from '../../src/raft/raft.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
+import { type RaftState, raft } from '../../src/protocols/raft/raft.ts';
 import { appendOf, LoneServer } from './lone-server.ts';
 
 function leader(past: ConstructorParameters<typeof LoneServer>[0] = {}): LoneServer {

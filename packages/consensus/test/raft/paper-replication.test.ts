@@ -1,10 +1,10 @@
 /** Replication and what makes it safe, sentence by sentence. [Raft fig. 3, fig. 8, §5.3, §5.4, §5.5] */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { Entry, LogIndex } from '../../src/protocol.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
-import { type RaftState, raft } from '../../src/raft/raft.ts';
+import { ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { Entry, LogIndex } from '../../src/protocols/protocol.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
+import { type RaftState, raft } from '../../src/protocols/raft/raft.ts';
 import { appendOf, LoneServer } from './lone-server.ts';
 
 type Cluster = ProtocolCluster<RaftState, RaftMessage>;

@@ -4,9 +4,9 @@
 import type { NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { decodeHardState } from '../../src/raft/hard-state.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { decodeHardState } from '../../src/protocols/raft/hard-state.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
 import { appendOf, LoneServer, type Untyped } from './lone-server.ts';
 
 /** What is on the disk of a server, write by write; from it the server can be started again. */

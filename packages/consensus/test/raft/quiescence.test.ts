@@ -1,9 +1,9 @@
 /** Quiescence: an idle group sends nothing, and wakes for everything that matters. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { type ClusterSettings, ProtocolCluster } from '../../src/conformance/cluster.ts';
-import type { RaftMessage } from '../../src/raft/message.ts';
-import { type RaftState, raft } from '../../src/raft/raft.ts';
+import { type ClusterSettings, ProtocolCluster } from '../../src/protocols/conformance/cluster.ts';
+import type { RaftMessage } from '../../src/protocols/raft/message.ts';
+import { type RaftState, raft } from '../../src/protocols/raft/raft.ts';
 import { appendOf, LoneServer } from './lone-server.ts';
 
 type Settings = Partial<ClusterSettings<RaftState, RaftMessage>>;

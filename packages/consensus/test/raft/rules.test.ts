@@ -1,11 +1,20 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Entry, LogIndex } from '../../src/protocol.ts';
-import { advanceCommitIndex, followerCommitIndex } from '../../src/raft/commit-rule.ts';
-import { conflictPosition, nextToProbe } from '../../src/raft/conflict-position.ts';
-import { isAtLeastAsUpToDate, mayGrantPreVote, mayGrantVote } from '../../src/raft/election-restriction.ts';
-import { type LogPosition, RaftLog, type Term } from '../../src/raft/log.ts';
-import { checkTransition, type RoleEvent, type RoleName, roleTable } from '../../src/raft/role-table.ts';
+import type { Entry, LogIndex } from '../../src/protocols/protocol.ts';
+import { advanceCommitIndex, followerCommitIndex } from '../../src/protocols/raft/commit-rule.ts';
+import { conflictPosition, nextToProbe } from '../../src/protocols/raft/conflict-position.ts';
+import {
+  isAtLeastAsUpToDate,
+  mayGrantPreVote,
+  mayGrantVote,
+} from '../../src/protocols/raft/election-restriction.ts';
+import { type LogPosition, RaftLog, type Term } from '../../src/protocols/raft/log.ts';
+import {
+  checkTransition,
+  type RoleEvent,
+  type RoleName,
+  roleTable,
+} from '../../src/protocols/raft/role-table.ts';
 import { entriesOf, entryOf } from './lone-server.ts';
 
 const at = (index: number, term: number): LogPosition => ({ index: index as LogIndex, term: term as Term });

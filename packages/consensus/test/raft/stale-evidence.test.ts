@@ -1,7 +1,7 @@
 /** An answer, a vote or a completed write counts only for the term and the log for which it was given. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
 import { appendOf, LoneServer } from './lone-server.ts';
 
 const b = 'b' as NodeId;

@@ -1,9 +1,9 @@
 /** A Raft leader that hands its lead over, and one that answers reads alone while nobody else can lead. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import type { LogIndex } from '../../src/protocol.ts';
-import { isReleased } from '../../src/raft/leadership-transfer.ts';
-import type { Term } from '../../src/raft/log.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import { isReleased } from '../../src/protocols/raft/leadership-transfer.ts';
+import type { Term } from '../../src/protocols/raft/log.ts';
 import { appendOf, LoneServer } from './lone-server.ts';
 
 const leaseMs = 100;

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { commandCountOf, encodeBatch } from '../../src/format/payload.ts';
 import { busyMessage, commandsMaxIn } from '../../src/format/recognized-texts.ts';
-import type { LogIndex } from '../../src/protocol.ts';
-import { batchKey, WaitingClients } from '../../src/replica/clients.ts';
-import { Admission } from '../../src/replica/flow/admission.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import { batchKey, WaitingClients } from '../../src/replication/replica/clients.ts';
+import { Admission } from '../../src/replication/replica/flow/admission.ts';
 import { recordingClient } from './recording-client.ts';
 
 /** A leader that has applied batch 1 of session 1, whose only command took `tookMs`. */

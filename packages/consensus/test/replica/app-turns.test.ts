@@ -2,11 +2,11 @@
 import type { Clock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { Entry } from '../../src/protocol.ts';
-import { ApplyQueue } from '../../src/replica/apply-queue.ts';
-import { AppTurns } from '../../src/replica/flow/app-turns.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { Entry } from '../../src/protocols/protocol.ts';
+import { ApplyQueue } from '../../src/replication/replica/apply-queue.ts';
+import { AppTurns } from '../../src/replication/replica/flow/app-turns.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 test('each turn runs one slow command, and the groups alternate', () => {

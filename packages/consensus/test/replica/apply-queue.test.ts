@@ -2,10 +2,10 @@
 import { type Clock, encodeValue, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { encodeOpen, encodeStop } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { ApplyQueue } from '../../src/replica/apply-queue.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ApplyQueue } from '../../src/replication/replica/apply-queue.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 const machine = defineStateMachine({ version: 1 }, () => ({

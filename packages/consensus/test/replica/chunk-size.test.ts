@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ChunkSize } from '../../src/replica/snapshots/chunk-size.ts';
+import { ChunkSize } from '../../src/replication/replica/snapshots/chunk-size.ts';
 
 const growth = { bytesMax: 2_048, heartbeatMs: 100 };
 

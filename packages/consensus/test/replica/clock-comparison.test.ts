@@ -1,6 +1,6 @@
 /** Readings of different ages must not add up to a majority that never existed. */
 import { expect, test } from 'vitest';
-import { ClockComparison } from '../../src/replica/wall-time/clock-comparison.ts';
+import { ClockComparison } from '../../src/replication/replica/wall-time/clock-comparison.ts';
 
 const dayMs = 86_400_000;
 const trueMs = 100 * dayMs;

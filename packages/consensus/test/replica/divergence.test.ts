@@ -1,14 +1,14 @@
 /** What follows from the state hashes that replicas report, as a table, and the exchange of these reports. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import type { LogIndex } from '../../src/protocol.ts';
-import { DivergenceWatch } from '../../src/replica/divergence.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import { DivergenceWatch } from '../../src/replication/replica/divergence.ts';
 import {
   checkpointEntries,
   isCheckpoint,
   judgeDivergence,
   type StateReport,
-} from '../../src/state/state-hash.ts';
+} from '../../src/replication/state/state-hash.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e'] as NodeId[];

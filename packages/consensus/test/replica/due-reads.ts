@@ -1,5 +1,5 @@
-import type { LogIndex } from '../../src/protocol.ts';
-import type { OwnRead, PendingReads } from '../../src/replica/reads.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import type { OwnRead, PendingReads } from '../../src/replication/replica/reads.ts';
 
 export function dueReads(reads: PendingReads, appliedIndex: LogIndex): OwnRead[] {
   const due: OwnRead[] = [];

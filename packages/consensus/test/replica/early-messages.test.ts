@@ -1,7 +1,7 @@
 /** Messages of the next epoch are kept in their order, and bounded in number and bytes. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { EarlyMessages } from '../../src/replica/epochs.ts';
+import { EarlyMessages } from '../../src/replication/replica/epochs.ts';
 
 const from = 'b' as NodeId;
 const message = (number: number, bytes = 0) => ({

@@ -11,9 +11,13 @@ import {
   recoverEpochRecord,
   type VotingRole,
 } from '../../src/format/epoch.ts';
-import { encodeMessage } from '../../src/learner/message.ts';
-import type { Input, LogIndex, Protocol, ProtocolStatus, Reign, Role } from '../../src/protocol.ts';
-import { Epochs, type EpochsReplica, type StartProtocolOptions } from '../../src/replica/epochs.ts';
+import { encodeMessage } from '../../src/protocols/learner/message.ts';
+import type { Input, LogIndex, Protocol, ProtocolStatus, Reign, Role } from '../../src/protocols/protocol.ts';
+import {
+  Epochs,
+  type EpochsReplica,
+  type StartProtocolOptions,
+} from '../../src/replication/replica/epochs.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 const [a, b, c] = ['a', 'b', 'c'] as [NodeId, NodeId, NodeId];

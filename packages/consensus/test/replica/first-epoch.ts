@@ -1,7 +1,7 @@
 /** The epoch that a group begins with. */
 import type { NodeId } from '@quorate/core';
 import type { Epoch } from '../../src/format/epoch.ts';
-import type { LogIndex } from '../../src/protocol.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
 
 export const firstEpoch: Epoch = {
   number: 1,

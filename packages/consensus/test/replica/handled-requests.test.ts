@@ -1,7 +1,7 @@
 /** A request is handled once, however often the network delivers it. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { HandledRequests } from '../../src/replica/clients.ts';
+import { HandledRequests } from '../../src/replication/replica/clients.ts';
 
 test('the second copy of a request is not handled, that of another client is', () => {
   const handled = new HandledRequests();

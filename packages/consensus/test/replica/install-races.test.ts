@@ -4,9 +4,9 @@ import type { NodeId } from '@quorate/core';
 import { SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { encodeOpen, encodeStop } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { restoreSnapshot } from '../../src/replication/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { machine, scriptedReplica, settled } from './scripted-replica.ts';
 

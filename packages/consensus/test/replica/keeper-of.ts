@@ -1,8 +1,11 @@
 /** A keeper of snapshots on a log and files in memory, and what it tells its replica. */
 import { MemoryFileSystem, SnapshotStore, WriteAheadLog } from '@quorate/storage';
-import { NodeBudgets } from '../../src/replica/node-budgets.ts';
-import { SnapshotKeeper, type SnapshotKeeperOptions } from '../../src/replica/snapshots/snapshot-keeper.ts';
-import type { ReplicatedState } from '../../src/state/replicated-state.ts';
+import { NodeBudgets } from '../../src/replication/replica/node-budgets.ts';
+import {
+  SnapshotKeeper,
+  type SnapshotKeeperOptions,
+} from '../../src/replication/replica/snapshots/snapshot-keeper.ts';
+import type { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
 
 export const stillClock = { nowMs: () => 0, after: () => ({ cancel: () => undefined }), defer: setImmediate };
 

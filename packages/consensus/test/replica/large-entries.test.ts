@@ -1,8 +1,8 @@
 import { freeIfLarge } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { decodeCommitted } from '../../src/format/payload.ts';
-import type { Entry, LogIndex } from '../../src/protocol.ts';
-import { LargeEntries, noteRemoteProposal } from '../../src/replica/memory/large-entries.ts';
+import type { Entry, LogIndex } from '../../src/protocols/protocol.ts';
+import { LargeEntries, noteRemoteProposal } from '../../src/replication/replica/memory/large-entries.ts';
 
 function entryAt(index: number, bytes = 2 ** 19): Entry {
   return { index, reign: 1, timeMs: 0, payload: new Uint8Array(bytes) } as unknown as Entry;

@@ -4,9 +4,9 @@ import { decodeValue, valueDepthMax } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import type { Applied, Outcomes } from '../../src/format/outcomes.ts';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 const mebibyte = 2 ** 20;

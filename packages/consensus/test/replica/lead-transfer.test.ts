@@ -1,9 +1,9 @@
 /** Requests to transfer leadership: each is answered, and there is one transfer at a time. [RaftThesis §3.10] */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import type { Input } from '../../src/protocol.ts';
-import type { EpochRun } from '../../src/replica/epoch-run.ts';
-import { LeadTransfer } from '../../src/replica/lead-transfer.ts';
+import type { Input } from '../../src/protocols/protocol.ts';
+import type { EpochRun } from '../../src/replication/replica/epoch-run.ts';
+import { LeadTransfer } from '../../src/replication/replica/lead-transfer.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 

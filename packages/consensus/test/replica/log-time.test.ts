@@ -4,8 +4,8 @@ import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { encodeReplicaMessage } from '../../src/format/message-codec.ts';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { LogTime } from '../../src/replica/wall-time/log-time.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { LogTime } from '../../src/replication/replica/wall-time/log-time.ts';
 import { recordingClient } from './recording-client.ts';
 import { time as replicaTime, scriptedReplica } from './scripted-replica.ts';
 

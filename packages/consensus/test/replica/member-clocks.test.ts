@@ -1,9 +1,9 @@
 /** The members of a group compare their wall clocks. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import type { CurrentOrder } from '../../src/replica/order.ts';
-import { ClockComparison } from '../../src/replica/wall-time/clock-comparison.ts';
-import { MemberClocks } from '../../src/replica/wall-time/member-clocks.ts';
+import type { CurrentOrder } from '../../src/replication/replica/order.ts';
+import { ClockComparison } from '../../src/replication/replica/wall-time/clock-comparison.ts';
+import { MemberClocks } from '../../src/replication/replica/wall-time/member-clocks.ts';
 
 const trueMs = 1_000_000;
 

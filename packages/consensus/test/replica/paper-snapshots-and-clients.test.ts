@@ -4,11 +4,11 @@ import { MemoryFileSystem, SnapshotStore } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
 import type { ReplicaMessage, SnapshotOffer } from '../../src/format/message.ts';
 import { encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { SnapshotReceiver } from '../../src/replica/snapshots/snapshot-transfer.ts';
-import type { SnapshotPlace } from '../../src/replica/snapshots/state-file.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { SnapshotReceiver } from '../../src/replication/replica/snapshots/snapshot-transfer.ts';
+import type { SnapshotPlace } from '../../src/replication/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { keeperOf, stillClock } from './keeper-of.ts';
 

@@ -1,8 +1,8 @@
 /** A read is answered from a state that has got as far as its index, and never before. [RaftThesis §6.4] */
 import type { ActorRef, NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
-import type { LogIndex } from '../../src/protocol.ts';
-import { type ClientRead, PendingReads } from '../../src/replica/reads.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import { type ClientRead, PendingReads } from '../../src/replication/replica/reads.ts';
 import { dueReads } from './due-reads.ts';
 import { firstEpoch } from './first-epoch.ts';
 

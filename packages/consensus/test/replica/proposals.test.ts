@@ -18,13 +18,13 @@ import {
   encodeStamped,
   encodeStop,
 } from '../../src/format/payload.ts';
-import type { LogIndex, Proposal, Reign } from '../../src/protocol.ts';
-import { WaitingClients } from '../../src/replica/clients.ts';
-import type { EpochRun } from '../../src/replica/epoch-run.ts';
-import { Proposals } from '../../src/replica/proposals.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defaultSessionLimits } from '../../src/state/session-table.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Proposal, Reign } from '../../src/protocols/protocol.ts';
+import { WaitingClients } from '../../src/replication/replica/clients.ts';
+import type { EpochRun } from '../../src/replication/replica/epoch-run.ts';
+import { Proposals } from '../../src/replication/replica/proposals.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defaultSessionLimits } from '../../src/replication/state/session-table.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 

@@ -3,10 +3,10 @@
 import { CodedError, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { defaultTuning } from '../../src/format/tuning.ts';
-import { multiPaxos } from '../../src/multi-paxos/multi-paxos.ts';
-import type { Input, LogIndex, Protocol, ProtocolOptions } from '../../src/protocol.ts';
-import { raft } from '../../src/raft/raft.ts';
-import { obstacleToSwap } from '../../src/replica/custom/protocol-trial.ts';
+import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
+import type { Input, LogIndex, Protocol, ProtocolOptions } from '../../src/protocols/protocol.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
+import { obstacleToSwap } from '../../src/replication/replica/custom/protocol-trial.ts';
 import { breakProtocol } from '../conformance/broken-protocols.ts';
 
 type Breaker = Parameters<typeof breakProtocol>[0];

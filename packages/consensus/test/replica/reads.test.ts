@@ -2,11 +2,11 @@
 import { type Clock, decodeValue, encodeValue, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import type { Consistency, ReplicaMessage } from '../../src/format/message.ts';
-import type { Input, LogIndex, Role } from '../../src/protocol.ts';
-import type { Epochs } from '../../src/replica/epochs.ts';
-import { Reads, type ReadsParts } from '../../src/replica/reads.ts';
-import type { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { type Turns, unlimitedTurns } from '../../src/state/turns.ts';
+import type { Input, LogIndex, Role } from '../../src/protocols/protocol.ts';
+import type { Epochs } from '../../src/replication/replica/epochs.ts';
+import { Reads, type ReadsParts } from '../../src/replication/replica/reads.ts';
+import type { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { type Turns, unlimitedTurns } from '../../src/replication/state/turns.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 

@@ -7,10 +7,10 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Epoch, NextEpoch } from '../../src/format/epoch.ts';
 import type { EpochChange } from '../../src/format/message.ts';
-import type { LogIndex } from '../../src/protocol.ts';
-import type { Asker } from '../../src/replica/clients.ts';
-import type { EpochRun } from '../../src/replica/epoch-run.ts';
-import { Reconfiguration } from '../../src/replica/reconfiguration.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import type { Asker } from '../../src/replication/replica/clients.ts';
+import type { EpochRun } from '../../src/replication/replica/epoch-run.ts';
+import { Reconfiguration } from '../../src/replication/replica/reconfiguration.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 

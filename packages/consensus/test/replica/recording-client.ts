@@ -2,7 +2,7 @@
 import type { ActorRef } from '@quorate/core';
 import type { ClientMessage } from '../../src/format/message.ts';
 import { decodeClientMessage } from '../../src/format/message-codec.ts';
-import type { Asker } from '../../src/replica/clients.ts';
+import type { Asker } from '../../src/replication/replica/clients.ts';
 
 export interface RecordingClient {
   /** The client with its request of this number. */

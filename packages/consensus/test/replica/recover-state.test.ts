@@ -7,12 +7,12 @@ import { MemoryFileSystem, type RecoveredLog, SnapshotStore, type WriteAheadLog 
 import { describe, expect, test } from 'vitest';
 import type { Epoch, EpochRecord } from '../../src/format/epoch.ts';
 import { encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { recoverState } from '../../src/replica/snapshots/recover-state.ts';
-import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defaultSessionLimits } from '../../src/state/session-table.ts';
-import type { StateMachineDefinition } from '../../src/state-machine.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { recoverState } from '../../src/replication/replica/snapshots/recover-state.ts';
+import { restoreSnapshot } from '../../src/replication/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defaultSessionLimits } from '../../src/replication/state/session-table.ts';
+import type { StateMachineDefinition } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { wordList } from './word-list.ts';
 

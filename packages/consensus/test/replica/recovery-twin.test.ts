@@ -16,10 +16,10 @@ import {
   recoverEpochRecord,
 } from '../../src/format/epoch.ts';
 import { encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { type Recovery, recoverState } from '../../src/replica/snapshots/recover-state.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defaultSessionLimits } from '../../src/state/session-table.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { type Recovery, recoverState } from '../../src/replication/replica/snapshots/recover-state.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defaultSessionLimits } from '../../src/replication/state/session-table.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { wordList } from './word-list.ts';
 

@@ -1,14 +1,14 @@
 /** What a group of a restored cluster takes over from its backup, and from where it counts. */
 import type { NodeId } from '@quorate/core';
 import { expect, test } from 'vitest';
+import type { Manifest } from '../../src/cluster/maintenance/backup/manifest.ts';
+import { restoredGroups } from '../../src/cluster/maintenance/backup/restored-groups.ts';
 import { firstEpochRecord, recoverEpochRecord } from '../../src/format/epoch.ts';
 import { newestLevel } from '../../src/format/level.ts';
 import { encodeOpen, encodeStop } from '../../src/format/payload.ts';
-import type { Manifest } from '../../src/maintenance/backup/manifest.ts';
-import { restoredGroups } from '../../src/maintenance/backup/restored-groups.ts';
-import type { Entry, LogIndex } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { Entry, LogIndex } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 
 const members = ['a' as NodeId];
 const { epoch } = firstEpochRecord(

@@ -2,12 +2,20 @@
 import { type ActorRef, type Clock, type NodeId, seededRandom } from '@quorate/core';
 import { faultyFileSystem, MemoryFileSystem, SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import { defaultTuning } from '../../src/format/tuning.ts';
-import type { Effect, Input, LogIndex, Protocol, ProtocolStatus, Reign, Role } from '../../src/protocol.ts';
-import { ClusterDecision } from '../../src/replica/cluster-decision.ts';
-import { Epochs } from '../../src/replica/epochs.ts';
-import { Replica } from '../../src/replica/replica.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type {
+  Effect,
+  Input,
+  LogIndex,
+  Protocol,
+  ProtocolStatus,
+  Reign,
+  Role,
+} from '../../src/protocols/protocol.ts';
+import { ClusterDecision } from '../../src/replication/replica/cluster-decision.ts';
+import { Epochs } from '../../src/replication/replica/epochs.ts';
+import { Replica } from '../../src/replication/replica/replica.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 export const machine = defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => ({

@@ -1,8 +1,8 @@
 /** Two histories that differ only in who opened a session. */
 import { expect, test } from 'vitest';
 import { completedIn, encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { wordList } from './word-list.ts';
 

@@ -9,8 +9,11 @@ import {
 } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
 import type { ReplicaMessage } from '../../src/format/message.ts';
-import type { Reign } from '../../src/protocol.ts';
-import { SnapshotReceiver, SnapshotSender } from '../../src/replica/snapshots/snapshot-transfer.ts';
+import type { Reign } from '../../src/protocols/protocol.ts';
+import {
+  SnapshotReceiver,
+  SnapshotSender,
+} from '../../src/replication/replica/snapshots/snapshot-transfer.ts';
 
 const [a, b] = ['a', 'b'] as [NodeId, NodeId];
 const clock = {

@@ -15,11 +15,11 @@ import {
 } from '@quorate/storage';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { NodeBudgets } from '../../src/replica/node-budgets.ts';
-import { recoverState } from '../../src/replica/snapshots/recover-state.ts';
-import { SnapshotKeeper } from '../../src/replica/snapshots/snapshot-keeper.ts';
-import { defaultSessionLimits } from '../../src/state/session-table.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { NodeBudgets } from '../../src/replication/replica/node-budgets.ts';
+import { recoverState } from '../../src/replication/replica/snapshots/recover-state.ts';
+import { SnapshotKeeper } from '../../src/replication/replica/snapshots/snapshot-keeper.ts';
+import { defaultSessionLimits } from '../../src/replication/state/session-table.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { stillClock } from './keeper-of.ts';
 import { wordList } from './word-list.ts';

@@ -2,10 +2,14 @@
 import { MemoryFileSystem } from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { restoreSnapshot, type SnapshotPlace, saveSnapshot } from '../../src/replica/snapshots/state-file.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import {
+  restoreSnapshot,
+  type SnapshotPlace,
+  saveSnapshot,
+} from '../../src/replication/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { keeperOf } from './keeper-of.ts';
 import { machine, settled } from './scripted-replica.ts';

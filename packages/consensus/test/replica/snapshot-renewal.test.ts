@@ -7,10 +7,10 @@ import { SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { decodeReplicaMessage, encodeReplicaMessage } from '../../src/format/message-codec.ts';
 import { encodeOpen } from '../../src/format/payload.ts';
-import { encodeMessage } from '../../src/learner/message.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { restoreSnapshot, saveSnapshot } from '../../src/replica/snapshots/state-file.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import { encodeMessage } from '../../src/protocols/learner/message.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { restoreSnapshot, saveSnapshot } from '../../src/replication/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { machine, scriptedReplica, settled, time } from './scripted-replica.ts';
 

@@ -2,12 +2,12 @@
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { SnapshotAhead } from '../../src/replica/snapshots/snapshot-ahead.ts';
-import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { SnapshotMap } from '../../src/state/snapshot-map.ts';
-import { defineStateMachine, type StateMachine } from '../../src/state-machine.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { SnapshotAhead } from '../../src/replication/replica/snapshots/snapshot-ahead.ts';
+import { restoreSnapshot } from '../../src/replication/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { SnapshotMap } from '../../src/replication/state/snapshot-map.ts';
+import { defineStateMachine, type StateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { scriptedReplica, settled } from './scripted-replica.ts';
 

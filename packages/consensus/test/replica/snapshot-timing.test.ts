@@ -2,10 +2,10 @@
 /** When a small state is saved early, and when its writing pauses for commands. */
 import { expect, test, vi } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { restoreSnapshot } from '../../src/replication/replica/snapshots/state-file.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { keeperOf } from './keeper-of.ts';
 

@@ -4,12 +4,12 @@ import { type CodedError, type NodeId, seededRandom } from '@quorate/core';
 import { faultyFileSystem, MemoryFileSystem, type SnapshotMeta, SnapshotStore } from '@quorate/storage';
 import { describe, expect, test } from 'vitest';
 import type { ReplicaMessage, SnapshotOffer } from '../../src/format/message.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
 import {
   SnapshotReceiver,
   SnapshotSender,
   type SnapshotSenderOptions,
-} from '../../src/replica/snapshots/snapshot-transfer.ts';
+} from '../../src/replication/replica/snapshots/snapshot-transfer.ts';
 
 const [leader, lagging] = ['a', 'b'] as [NodeId, NodeId];
 const clock = {

@@ -2,10 +2,10 @@
 import type { LateRecord, RecoveredLog, WriteAheadLog } from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { replaysUnchecked, StateMarks } from '../../src/replica/state-marks.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { replaysUnchecked, StateMarks } from '../../src/replication/replica/state-marks.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 /** The indexes that are marked when six entries are synced one by one, and each hash seems to take a millisecond. */

@@ -2,7 +2,7 @@
 import type { ActorRef } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { ReplicaStatus } from '../../src/format/message.ts';
-import { StatusWatchers, watchersMax } from '../../src/replica/clients.ts';
+import { StatusWatchers, watchersMax } from '../../src/replication/replica/clients.ts';
 
 function setUp() {
   let position = 0;

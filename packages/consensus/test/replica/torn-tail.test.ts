@@ -12,9 +12,9 @@ import { expect, test } from 'vitest';
 import { manualClock } from '../../../core/test/manual-clock.ts';
 import { defaultTuning } from '../../src/format/tuning.ts';
 import { openNode } from '../../src/node/open-node.ts';
-import { raft } from '../../src/raft/raft.ts';
-import type { OpenedReplica } from '../../src/replica/open-replica.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import { raft } from '../../src/protocols/raft/raft.ts';
+import type { OpenedReplica } from '../../src/replication/replica/open-replica.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 
 const machine = defineStateMachine<unknown, unknown, unknown>({ version: 1 }, () => ({
   apply: () => null,

@@ -2,10 +2,10 @@
 /** A replica keeps a bounded number of queries, and asks again only for those whose topic was notified. */
 import { encodeValue } from '@quorate/core';
 import { expect, test } from 'vitest';
-import type { LogIndex } from '../../src/protocol.ts';
-import { WaitingReads, waitingReadsMax } from '../../src/replica/waiting-reads.ts';
-import { unlimitedTurns } from '../../src/state/turns.ts';
-import type { Topic } from '../../src/state-machine.ts';
+import type { LogIndex } from '../../src/protocols/protocol.ts';
+import { WaitingReads, waitingReadsMax } from '../../src/replication/replica/waiting-reads.ts';
+import { unlimitedTurns } from '../../src/replication/state/turns.ts';
+import type { Topic } from '../../src/replication/state-machine.ts';
 import { recordingClient } from './recording-client.ts';
 
 /** A query is the topic that it waits for. */

@@ -1,5 +1,5 @@
 /** A state machine that is the list of everything it was ever given. */
-import { defineStateMachine } from '../../src/state-machine.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 
 export const wordList = defineStateMachine<string, 'all', number>({ version: 1 }, () => {
   let all: string[] = [];

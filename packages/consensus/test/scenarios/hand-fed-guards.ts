@@ -33,7 +33,7 @@ export const handFedGuards = {
     scenario: 3,
     protocols: raft,
     guard: 'only a conflicting entry removes others; every append ends the log',
-    file: 'raft/follower.ts',
+    file: 'protocols/raft/follower.ts',
     name: 'onAppend',
     spoil: (original) => (state, from, append, effects) => {
       original(state, from, append, effects);
@@ -45,7 +45,7 @@ export const handFedGuards = {
     scenario: 4,
     protocols: raft,
     guard: 'a follower commits no further than an append has matched; it commits what the leader says',
-    file: 'raft/commit-rule.ts',
+    file: 'protocols/raft/commit-rule.ts',
     name: 'followerCommitIndex',
     spoil: () => (known) => known.leaderCommitIndex,
   },
@@ -53,7 +53,7 @@ export const handFedGuards = {
     scenario: 6,
     protocols: paxos,
     guard: 'an acceptance binds like a promise of its ballot; it does not',
-    file: 'multi-paxos/following.ts',
+    file: 'protocols/multi-paxos/following.ts',
     name: 'follow',
     spoil: () => (state, _, from) => {
       state.leader = from;
@@ -63,7 +63,7 @@ export const handFedGuards = {
     scenario: 8,
     protocols: paxos,
     guard: 'the value of the highest ballot is adopted; the one that was reported last is',
-    file: 'multi-paxos/proposer.ts',
+    file: 'protocols/multi-paxos/proposer.ts',
     name: 'onPromise',
     spoil: (original) => (state, from, message) => {
       const accepted = message.accepted.map((entry: object) => ({ ...entry, reign: reportsHeard++ }));
@@ -74,7 +74,7 @@ export const handFedGuards = {
     scenario: 17,
     protocols: raft,
     guard: 'when a leader has ended, its followers stand one after the other; all at once',
-    file: 'leadership/peer-down-notices.ts',
+    file: 'protocols/leadership/peer-down-notices.ts',
     name: 'ownTurnMs',
     spoil:
       () =>
@@ -85,7 +85,7 @@ export const handFedGuards = {
     scenario: 17,
     protocols: paxos,
     guard: 'when a leader has ended, its acceptors stand one after the other; all at once',
-    file: 'leadership/peer-down-notices.ts',
+    file: 'protocols/leadership/peer-down-notices.ts',
     name: 'ownTurnMs',
     spoil:
       () =>
@@ -96,7 +96,7 @@ export const handFedGuards = {
     scenario: 17,
     protocols: raft,
     guard: 'of two that ask for the same pre-votes one goes first; each grants the other its wish',
-    file: 'raft/election-restriction.ts',
+    file: 'protocols/raft/election-restriction.ts',
     name: 'hasPrecedence',
     spoil: () => () => false,
   },
@@ -104,7 +104,7 @@ export const handFedGuards = {
     scenario: 17,
     protocols: raft,
     guard: 'election timeouts are drawn anew each time; all are the shortest',
-    file: 'raft/state.ts',
+    file: 'protocols/raft/state.ts',
     name: 'resetElectionTimer',
     spoil: () => (state) => {
       state.electionDueMs = state.nowMs + state.options.electionTimeoutMs[0];
@@ -114,7 +114,7 @@ export const handFedGuards = {
     scenario: 18,
     protocols: raft,
     guard: 'what is under way to a follower is bounded; it is not',
-    file: 'leadership/flow-control.ts',
+    file: 'protocols/leadership/flow-control.ts',
     name: 'isWindowOpen',
     spoil: () => () => true,
   },
@@ -122,7 +122,7 @@ export const handFedGuards = {
     scenario: 18,
     protocols: paxos,
     guard: 'what is under way to an acceptor is bounded; it is not',
-    file: 'leadership/flow-control.ts',
+    file: 'protocols/leadership/flow-control.ts',
     name: 'isWindowOpen',
     spoil: () => () => true,
   },
@@ -130,7 +130,7 @@ export const handFedGuards = {
     scenario: 27,
     protocols: raft,
     guard: 'who has just heard a leader, or has just started, votes for nobody else; it does',
-    file: 'leadership/leader-lease.ts',
+    file: 'protocols/leadership/leader-lease.ts',
     name: 'sticksToLeader',
     spoil: () => () => false,
   },
@@ -138,7 +138,7 @@ export const handFedGuards = {
     scenario: 27,
     protocols: paxos,
     guard: 'who has just heard a leader, or has just started, promises nobody else anything; it does',
-    file: 'leadership/leader-lease.ts',
+    file: 'protocols/leadership/leader-lease.ts',
     name: 'sticksToLeader',
     spoil: () => () => false,
   },
@@ -147,7 +147,7 @@ export const handFedGuards = {
     protocols: raft,
     guard:
       'who is told that its leader is silent, and has just heard it, waits for a timeout; it stands at once',
-    file: 'raft/peer-down-notices.ts',
+    file: 'protocols/raft/peer-down-notices.ts',
     name: 'onPeerSilent',
     spoil: (original) => (state, peer, effects) => {
       original(state, peer, effects);
@@ -158,7 +158,7 @@ export const handFedGuards = {
     scenario: 27,
     protocols: paxos,
     guard: 'an acceptor that is told so waits as well; it stands at once',
-    file: 'multi-paxos/peer-down-notices.ts',
+    file: 'protocols/multi-paxos/peer-down-notices.ts',
     name: 'onPeerSilent',
     spoil: (original) => (state, peer) => {
       original(state, peer);
@@ -169,7 +169,7 @@ export const handFedGuards = {
     scenario: 34,
     protocols: raft,
     guard: 'a snapshot of a prefix leaves what follows it in the log; it takes the place of all',
-    file: 'raft/snapshot-boundary.ts',
+    file: 'protocols/raft/snapshot-boundary.ts',
     name: 'replacesLog',
     spoil: () => () => true,
   },
@@ -177,7 +177,7 @@ export const handFedGuards = {
     scenario: 34,
     protocols: paxos,
     guard: 'a snapshot leaves what was accepted above it; it takes the place of all',
-    file: 'multi-paxos/learner.ts',
+    file: 'protocols/multi-paxos/learner.ts',
     name: 'onSnapshotReceived',
     spoil: (original) => (state, input) => {
       original(state, input);
@@ -205,7 +205,7 @@ export const handFedGuards = {
     protocols: raft,
     guard:
       'the lease ends before the end of the epoch is proposed, and before the target is told to stand; it goes on',
-    file: 'leadership/leader-lease.ts',
+    file: 'protocols/leadership/leader-lease.ts',
     name: 'endLease',
     spoil: () => () => undefined,
   },
@@ -214,7 +214,7 @@ export const handFedGuards = {
     protocols: paxos,
     guard:
       'the lease ends before the end of the epoch is proposed, and before the successor is told to prepare; it goes on',
-    file: 'leadership/leader-lease.ts',
+    file: 'protocols/leadership/leader-lease.ts',
     name: 'endLease',
     spoil: () => () => undefined,
   },

@@ -5,8 +5,8 @@
 import { resolve } from 'node:path';
 import type { ActorRef, NodeId } from '@quorate/core';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { dueReads } from '../replica/due-reads.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 import { type AnyFunction, type HandFedGuardName, handFedGuards } from './hand-fed-guards.ts';
@@ -34,8 +34,8 @@ const { Member, accept, accepted, ballot, entry, heartbeat, prepare, slot, textO
   '../multi-paxos/member.ts'
 );
 const { encodeStop } = await import('../../src/format/payload.ts');
-const { PendingReads } = await import('../../src/replica/reads.ts');
-const { ReplicatedState } = await import('../../src/state/replicated-state.ts');
+const { PendingReads } = await import('../../src/replication/replica/reads.ts');
+const { ReplicatedState } = await import('../../src/replication/state/replicated-state.ts');
 
 type Server = InstanceType<typeof LoneServer>;
 type PaxosMember = InstanceType<typeof Member>;

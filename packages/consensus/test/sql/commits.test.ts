@@ -2,10 +2,10 @@
 import { createReadStream } from 'node:fs';
 import { createGunzip } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { databaseMachine } from '../../src/app/app-modules.ts';
+import { databaseMachine } from '../../src/cluster/app/app-modules.ts';
+import { type Paged, pagedKey } from '../../src/replication/state/paged.ts';
+import type { StateMachineDefinition } from '../../src/replication/state-machine.ts';
 import definition from '../../src/sql/database-machine.ts';
-import { type Paged, pagedKey } from '../../src/state/paged.ts';
-import type { StateMachineDefinition } from '../../src/state-machine.ts';
 
 const context = { position: 9, timeMs: 2e12, leaseTimeMs: 0, random: () => 0, notify: () => undefined };
 const commitOf = (texts: string[], seen: number[] = []) => ({

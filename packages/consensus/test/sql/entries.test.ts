@@ -3,12 +3,12 @@
 import { type Clock, decodeValue } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { Entry } from '../../src/protocol.ts';
-import { ApplyQueue } from '../../src/replica/apply-queue.ts';
-import { SqlTurns } from '../../src/replica/pages/sql-turns.ts';
+import type { Entry } from '../../src/protocols/protocol.ts';
+import { ApplyQueue } from '../../src/replication/replica/apply-queue.ts';
+import { SqlTurns } from '../../src/replication/replica/pages/sql-turns.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import type { StateMachineDefinition } from '../../src/replication/state-machine.ts';
 import machine from '../../src/sql/database-machine.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import type { StateMachineDefinition } from '../../src/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 const headerOf = (session: number) => ({ session, batch: 1, acknowledgedBelow: 1 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { type Paged, pagedKey } from '../../src/replication/state/paged.ts';
 import { defineSqlMachine } from '../../src/sql/index.ts';
-import { type Paged, pagedKey } from '../../src/state/paged.ts';
 import { blog, collectWarnings, off, on, rebuild, renamingFirst, trigger, unique } from './rebuilds.ts';
 import { replicaWith } from './replica.ts';
 

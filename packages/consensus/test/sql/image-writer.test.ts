@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { MemoryFileSystem, SnapshotStore } from '@quorate/storage';
 import { expect, test } from 'vitest';
-import { ImageWriter } from '../../src/replica/pages/image-writer.ts';
-import { PageFolder } from '../../src/state/pages/page-folder.ts';
-import { encodeHead, pageBytes, sealed } from '../../src/state/pages/page-format.ts';
+import { ImageWriter } from '../../src/replication/replica/pages/image-writer.ts';
+import { PageFolder } from '../../src/replication/state/pages/page-folder.ts';
+import { encodeHead, pageBytes, sealed } from '../../src/replication/state/pages/page-format.ts';
 
 const count = 1_100;
 const pages = Buffer.concat(

@@ -3,13 +3,13 @@ import { inspect } from 'node:util';
 import { type NodeId, systemClock } from '@quorate/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { fuzzRandom, misshapen, mutations, oddTypedValues } from '../../../core/test/wire/fuzzing.ts';
+import { checkCommandKey } from '../../src/replication/state/built-in.ts';
+import { pagedKey } from '../../src/replication/state/paged.ts';
+import type { SideHost } from '../../src/replication/state/pages/side-host.ts';
+import type { StateMachineDefinition } from '../../src/replication/state-machine.ts';
 import definition from '../../src/sql/database-machine.ts';
 import { checkCommand } from '../../src/sql/database-shapes.ts';
 import type { SqlState } from '../../src/sql/sql-state.ts';
-import { checkCommandKey } from '../../src/state/built-in.ts';
-import { pagedKey } from '../../src/state/paged.ts';
-import type { SideHost } from '../../src/state/pages/side-host.ts';
-import type { StateMachineDefinition } from '../../src/state-machine.ts';
 
 const context = { position: 2, timeMs: 2e12, leaseTimeMs: 0, random: () => 0, notify: () => undefined };
 const insert = ['insert into t values (?, ?)', 1, 'text'];

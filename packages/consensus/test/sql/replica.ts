@@ -1,7 +1,8 @@
 /** One instance of an SQL state machine whose commands and queries are functions. */
+
+import { pagedKey } from '../../src/replication/state/paged.ts';
 import { defineSqlMachine, type Sql, type SqlLimits, type SqlParameter } from '../../src/sql/index.ts';
 import type { SqlState } from '../../src/sql/sql-state.ts';
-import { pagedKey } from '../../src/state/paged.ts';
 
 type Call = ((sql: Sql) => unknown) & { readonly limits?: SqlLimits };
 

@@ -2,9 +2,9 @@
 import { seededRandom, systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { newestLevel } from '../../dist/format/level.js';
+import { pagedKey } from '../../dist/replication/state/paged.js';
+import { Deferred } from '../../dist/replication/state/pages/side-host.js';
 import definition from '../../dist/sql/database-machine.js';
-import { pagedKey } from '../../dist/state/paged.js';
-import { Deferred } from '../../dist/state/pages/side-host.js';
 import { contextAt, withRows } from './replica.ts';
 import { statementOf } from './twins.ts';
 

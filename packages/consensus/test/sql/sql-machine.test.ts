@@ -3,8 +3,8 @@ import { createReadStream } from 'node:fs';
 import { createGunzip } from 'node:zlib';
 import { CodedError } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { type Paged, pagedKey } from '../../src/replication/state/paged.ts';
 import { defineSqlMachine, type Sql, type SqlParameter } from '../../src/sql/index.ts';
-import { type Paged, pagedKey } from '../../src/state/paged.ts';
 import { contextAt, replicaWith } from './replica.ts';
 
 const table = 'create table t (k integer primary key, v unique)';

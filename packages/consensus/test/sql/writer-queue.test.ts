@@ -1,8 +1,8 @@
 /** Nobody writes between the reads of a transaction and its commit, and writers get their turns in order. */
 import { expect, test } from 'vitest';
+import { renewsLeaseKey } from '../../src/replication/state/built-in.ts';
+import { NotYet, type StateMachineDefinition } from '../../src/replication/state-machine.ts';
 import definition from '../../src/sql/database-machine.ts';
-import { renewsLeaseKey } from '../../src/state/built-in.ts';
-import { NotYet, type StateMachineDefinition } from '../../src/state-machine.ts';
 import { contextAt } from './replica.ts';
 
 const lostTurn = 'has lost its turn';

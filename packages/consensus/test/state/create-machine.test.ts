@@ -1,8 +1,8 @@
 /** A state machine with a method of the wrong kind is refused before it is given anything, and says which. */
 import { CodedError } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { createMachine, thrownBy } from '../../src/state/app-machine.ts';
-import { defineStateMachine, type StateMachineDefinition } from '../../src/state-machine.ts';
+import { createMachine, thrownBy } from '../../src/replication/state/app-machine.ts';
+import { defineStateMachine, type StateMachineDefinition } from '../../src/replication/state-machine.ts';
 
 const right = { apply: () => null, query: () => null, snapshot: () => null, restore: () => undefined };
 

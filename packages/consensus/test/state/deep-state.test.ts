@@ -2,10 +2,10 @@
 import { encodeValue, stateLimits, valueDepthMax } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { SnapshotMap } from '../../src/state/snapshot-map.ts';
-import { defineStateMachine, type StateMachineDefinition } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { SnapshotMap } from '../../src/replication/state/snapshot-map.ts';
+import { defineStateMachine, type StateMachineDefinition } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 const nested = (levels: number): unknown =>

@@ -13,9 +13,9 @@ import {
   payloadIdentity,
 } from '../../src/format/payload.ts';
 import { groupsMax } from '../../src/format/tuning.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 const echo = defineStateMachine({ version: 1 }, () => ({

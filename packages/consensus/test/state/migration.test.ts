@@ -3,15 +3,15 @@ import { type NodeId, systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { EpochRecord } from '../../src/format/epoch.ts';
 import { encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { firstVersionOf } from '../../src/state/machine-versions.ts';
-import { noMachine } from '../../src/state/no-machine.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { firstVersionOf } from '../../src/replication/state/machine-versions.ts';
+import { noMachine } from '../../src/replication/state/no-machine.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
 import {
   defineStateMachine,
   type StateMachineDefinition,
   type StateMachineOptions,
-} from '../../src/state-machine.ts';
+} from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 function counter(step: number, flaws = {}) {

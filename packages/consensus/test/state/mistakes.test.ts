@@ -4,12 +4,12 @@ import { decodeValue } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { SnapshotMap } from '../../src/state/snapshot-map.ts';
-import { restoreTables, snapshotTables } from '../../src/state/snapshot-tables.ts';
-import { SortedMap } from '../../src/state/sorted-map.ts';
-import { defineStateMachine, type StateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { SnapshotMap } from '../../src/replication/state/snapshot-map.ts';
+import { restoreTables, snapshotTables } from '../../src/replication/state/snapshot-tables.ts';
+import { SortedMap } from '../../src/replication/state/sorted-map.ts';
+import { defineStateMachine, type StateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 type Create<Command, Query = unknown> = () => StateMachine<Command, Query, unknown, unknown>;

@@ -1,7 +1,7 @@
 /** The copies that reads keep, on a disk that something else fills. */
 import type { FileSystem } from '@quorate/storage';
 import { expect, test } from 'vitest';
-import { type PageCopy, PageSpace } from '../../src/state/pages/page-space.ts';
+import { type PageCopy, PageSpace } from '../../src/replication/state/pages/page-space.ts';
 
 test('the oldest idle read ends when other writes have used the margin', async () => {
   const disk = { totalBytes: 200e6, freeBytes: 100e6 };

@@ -5,9 +5,9 @@
 import { CodedError } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 type Wanted = readonly [

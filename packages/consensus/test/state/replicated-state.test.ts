@@ -3,10 +3,10 @@ import { decodeValue, encodeValue, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import type { Applied } from '../../src/format/outcomes.ts';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { SnapshotMap } from '../../src/state/snapshot-map.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { SnapshotMap } from '../../src/replication/state/snapshot-map.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 interface Seen {

@@ -2,7 +2,7 @@
 import { decodeValue, encodeValue } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import type { BesideResults } from '../../src/format/outcomes.ts';
-import { defaultSessionLimits, SessionTable } from '../../src/state/session-table.ts';
+import { defaultSessionLimits, SessionTable } from '../../src/replication/state/session-table.ts';
 
 const limits = { ...defaultSessionLimits, idleMsMax: 1_000, resultBytesMax: 60 };
 const header = (batch: number, acknowledgedBelow = 1, session = 1) => ({ session, batch, acknowledgedBelow });

@@ -2,7 +2,7 @@
 import { encodeValue } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { SessionTable } from '../../src/state/session-table.ts';
+import { SessionTable } from '../../src/replication/state/session-table.ts';
 
 const limits = { sessionsMax: 3, idleMsMax: 1_000, windowBatchesMax: 8, resultBytesMax: 64 };
 const results = encodeValue([[1], null]);

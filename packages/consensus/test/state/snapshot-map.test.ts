@@ -1,7 +1,7 @@
 /** A map that is walked as of a moment while it is written, against a plain map that is copied. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { SnapshotMap } from '../../src/state/snapshot-map.ts';
+import { SnapshotMap } from '../../src/replication/state/snapshot-map.ts';
 
 async function restored(chunks: AsyncIterable<Uint8Array>): Promise<[string, unknown][]> {
   const map = new SnapshotMap<string, unknown>();

@@ -2,8 +2,8 @@
 /** A sorted map does what a plain map and a sort do, and its ranges and snapshots stay as they were taken. */
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { restoreTables, snapshotTables } from '../../src/state/snapshot-tables.ts';
-import { SortedMap } from '../../src/state/sorted-map.ts';
+import { restoreTables, snapshotTables } from '../../src/replication/state/snapshot-tables.ts';
+import { SortedMap } from '../../src/replication/state/sorted-map.ts';
 
 test.each([1, 2, 3])('it grows to three levels and shrinks to nothing like its twin, seed %i', (seed) => {
   const random = seededRandom(seed);

@@ -11,11 +11,11 @@ import { countCost, repeatedCost, watchGrowth } from '../../../core/test/wire/de
 import { fuzzTimeoutMs, mutated, mutations } from '../../../core/test/wire/fuzzing.ts';
 import { type Epoch, type EpochRecord, epochLogRecord, recoverEpochRecord } from '../../src/format/epoch.ts';
 import { encodeBatch, encodeOpen, encodeStop } from '../../src/format/payload.ts';
-import * as multiPaxosHardState from '../../src/multi-paxos/hard-state.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import * as raftHardState from '../../src/raft/hard-state.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import * as multiPaxosHardState from '../../src/protocols/multi-paxos/hard-state.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import * as raftHardState from '../../src/protocols/raft/hard-state.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 const seed = Number(process.env['QUORATE_FUZZ_SEED'] ?? 1);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Applied } from '../../src/format/outcomes.ts';
 import type { BatchHeader } from '../../src/format/payload.ts';
-import { StateHash } from '../../src/state/state-hash.ts';
+import { StateHash } from '../../src/replication/state/state-hash.ts';
 
 const header: BatchHeader = { session: 3, batch: 8, acknowledgedBelow: 2 };
 const batch = (results: Uint8Array | undefined, of = header): Applied => ({

@@ -11,11 +11,11 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { settleFirst, waitFor } from '../../src/client/waiting-call.ts';
 import { type Applied, applyAll, type CarriedByPlace } from '../../src/format/outcomes.ts';
 import { encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../src/protocol.ts';
-import { restoreSnapshot } from '../../src/replica/snapshots/state-file.ts';
-import { tellingOfThrows } from '../../src/state/app-machine.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { defineStateMachine } from '../../src/state-machine.ts';
+import type { Entry, LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { restoreSnapshot } from '../../src/replication/replica/snapshots/state-file.ts';
+import { tellingOfThrows } from '../../src/replication/state/app-machine.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { defineStateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 /** Throws what it makes of each command; `large` gives what no one message has room for. */

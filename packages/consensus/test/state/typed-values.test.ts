@@ -7,11 +7,11 @@ import { decodeValue } from '@quorate/core';
 import { typedLimits } from '@quorate/core/internal';
 import { expect, test } from 'vitest';
 import { encodeAtLevel, encodeBatch, encodeOpen } from '../../src/format/payload.ts';
-import type { LogIndex, Reign } from '../../src/protocol.ts';
-import { ReplicatedState } from '../../src/state/replicated-state.ts';
-import { SnapshotMap } from '../../src/state/snapshot-map.ts';
-import { SortedMap } from '../../src/state/sorted-map.ts';
-import { defineStateMachine, type StateMachine } from '../../src/state-machine.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
+import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
+import { SnapshotMap } from '../../src/replication/state/snapshot-map.ts';
+import { SortedMap } from '../../src/replication/state/sorted-map.ts';
+import { defineStateMachine, type StateMachine } from '../../src/replication/state-machine.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
 
 type Machine = StateMachine<unknown, unknown, unknown, unknown>;

@@ -3,7 +3,7 @@
 import type { NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Participant, ParticipantInput, Step } from '../../src/synod/index.ts';
+import type { Participant, ParticipantInput, Step } from '../../src/protocols/synod/index.ts';
 import { broken, chosenProposals } from './invariants.ts';
 import { happen, schedule } from './schedule.ts';
 import { type Rules, textbook, World } from './world.ts';

@@ -7,7 +7,7 @@
 import type { NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Proposal } from '../../src/synod/index.ts';
+import type { Proposal } from '../../src/protocols/synod/index.ts';
 import { type Invariant, invariants } from './invariants.ts';
 import { happen, schedule } from './schedule.ts';
 import { World } from './world.ts';

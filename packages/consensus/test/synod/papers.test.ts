@@ -24,7 +24,7 @@ import {
   type Step,
   startParticipant,
   valueToPropose,
-} from '../../src/synod/index.ts';
+} from '../../src/protocols/synod/index.ts';
 import { chosenProposals } from './invariants.ts';
 import { type Envelope, World } from './world.ts';
 

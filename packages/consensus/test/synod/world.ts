@@ -17,7 +17,7 @@ import {
   startParticipant,
   stepParticipant,
   writtenTo,
-} from '../../src/synod/index.ts';
+} from '../../src/protocols/synod/index.ts';
 
 export interface Envelope extends Outgoing<string> {
   readonly from: NodeId;

@@ -15,7 +15,7 @@ import type { ReplicaMessage } from '../../../consensus/src/format/message.ts';
 import { encodeReplicaMessage, noQueries } from '../../../consensus/src/format/message-codec.ts';
 import * as payloads from '../../../consensus/src/format/payload.ts';
 import { ClientGate } from '../../../consensus/src/node/access/client-gate.ts';
-import { plainCallKey } from '../../../consensus/src/state/built-in.ts';
+import { plainCallKey } from '../../../consensus/src/replication/state/built-in.ts';
 import { actorCommandKind } from '../../src/actors/message.ts';
 import { defineDurableActor } from '../../src/index.ts';
 import { builtInServices } from '../../src/internal.ts';

@@ -5,7 +5,7 @@ import { builtInKey, type Prepared, wallTimeKey } from '@quorate/consensus/inter
 import { seededRandom } from '@quorate/core';
 import { defineDurableActor } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { migrated } from '../../../consensus/src/state/migration.ts';
+import { migrated } from '../../../consensus/src/replication/state/migration.ts';
 import { type ActorView, decoded, type InspectedActor, type ListedActor } from '../../src/actors/message.ts';
 import type { ActorMachine } from '../../src/actors/replicated/machine.ts';
 import { decodeState, packState } from '../../src/actors/replicated/packed-state.ts';

@@ -106,7 +106,7 @@ const plantedBugs: Record<string, [promise: keyof typeof promises, plant: Remova
   "the minority's leader serves reads": [
     'in the minority Kv refuses, and AvailableKv answers',
     method(
-      'consensus/src/replica/reads.ts#Reads#read',
+      'consensus/src/replication/replica/reads.ts#Reads#read',
       (read) => (self, asker, message) =>
         read.call(
           self,

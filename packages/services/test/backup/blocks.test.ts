@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { type DiskEvent, MemoryFileSystem, tracingFileSystem } from '@quorate/storage';
 import { expect, test } from 'vitest';
-import { readManifest } from '../../../consensus/src/maintenance/backup/manifest.ts';
+import { readManifest } from '../../../consensus/src/cluster/maintenance/backup/manifest.ts';
 import { Files } from '../../src/index.ts';
 import { runInSimulation } from '../files/in-simulation.ts';
 

@@ -2,7 +2,7 @@
 import { type ActorSource, Cluster, type ServiceActors } from '@quorate/consensus';
 import { AvailableKv, type Entry, Files, Kv, type Transaction } from '@quorate/services';
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest';
-import type { AnyDefinition } from '../../../consensus/src/state-machine.ts';
+import type { AnyDefinition } from '../../../consensus/src/replication/state-machine.ts';
 
 const patient = { timeoutMs: 30_000 };
 

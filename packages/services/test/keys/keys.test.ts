@@ -24,7 +24,7 @@ describe.each(algorithms.flatMap((algorithm) => [1, 2].map((shards) => ({ algori
   },
 );
 
-const wallClock = 'consensus/src/replica/wall-time/wall-clock.ts#WallClock';
+const wallClock = 'consensus/src/replication/replica/wall-time/wall-clock.ts#WallClock';
 const wallTime = 'services/src/state/wall-time.ts#WallTime';
 const keyCommands = 'services/src/state/keys/key-commands.ts#KeyCommands';
 const store = 'services/src/state/store.ts#Store';
@@ -37,7 +37,7 @@ const withArguments = (path: string, change: (...given: never[]) => unknown[]): 
         original.call(self, ...change(...(given as never[]))),
   );
 const trustsOwnClock = method(
-  'consensus/src/replica/wall-time/clock-comparison.ts#ClockComparison#read',
+  'consensus/src/replication/replica/wall-time/clock-comparison.ts#ClockComparison#read',
   (read) => (self) => read.call(self, []),
 );
 

@@ -6,8 +6,8 @@ import { defineStateMachine, type StateMachineDefinition } from '@quorate/consen
 import { systemClock } from '@quorate/core';
 import { expect, test, vi } from 'vitest';
 import { encodeBatch, encodeOpen, encodeStop } from '../../../consensus/src/format/payload.ts';
-import type { Entry } from '../../../consensus/src/protocol.ts';
-import { ReplicatedState } from '../../../consensus/src/state/replicated-state.ts';
+import type { Entry } from '../../../consensus/src/protocols/protocol.ts';
+import { ReplicatedState } from '../../../consensus/src/replication/state/replicated-state.ts';
 import { firstEpoch } from '../../../consensus/test/replica/first-epoch.ts';
 import services, { verifiedServices } from '../../src/machine.ts';
 import { commandKind } from '../../src/message.ts';

@@ -6,7 +6,7 @@ import { border, both, method, type PlantedGuard, paxos, type Removal, raft, rul
 const reported = new WeakMap<object, Map<string, readonly number[]>>();
 /** What acceptors report of earlier ballots counts as accepted under the new one. */
 const unitesBallots = rule(
-  'consensus/src/multi-paxos/proposer.ts#onPromise',
+  'consensus/src/protocols/multi-paxos/proposer.ts#onPromise',
   (original) => (state, from, message) => {
     const known = reported.get(state) ?? new Map<string, readonly number[]>();
     reported.set(state, known);
@@ -26,7 +26,7 @@ const unitesBallots = rule(
 
 /** Each grant counts for another member, whoever it is from. */
 const grantsByArrival = rule(
-  'consensus/src/raft/role-change.ts#becomeCandidate',
+  'consensus/src/protocols/raft/role-change.ts#becomeCandidate',
   (original) =>
     (state, ...rest) => {
       const candidate = original(state, ...rest);
@@ -37,7 +37,7 @@ const grantsByArrival = rule(
 );
 /** A promise of somebody who has promised already counts for somebody who has not. */
 const promisesByArrival = rule(
-  'consensus/src/multi-paxos/proposer.ts#onPromise',
+  'consensus/src/protocols/multi-paxos/proposer.ts#onPromise',
   (original) => (state, from, message) => {
     const { proposer, ordinals, peers } = state;
     const isCounted = (acceptor: NodeId): boolean =>
@@ -66,7 +66,7 @@ function withoutNoOps(effect: Effect<unknown> & { readonly type: 'send' }): Effe
 }
 /** What is chosen somewhere above a gap counts as if everything below were chosen. */
 const runsOverGaps = method(
-  'consensus/src/multi-paxos/chosen-rule.ts#AcceptanceTally#chosenWithoutGap',
+  'consensus/src/protocols/multi-paxos/chosen-rule.ts#AcceptanceTally#chosenWithoutGap',
   (original) => (self) => {
     const upTo = original.call(self);
     const above = [1, 2, 3, 4].map((distance) => upTo + distance).filter((slot) => self.isChosen(slot));
@@ -81,7 +81,7 @@ export const electionAndCommitGuards: readonly PlantedGuard[] = [
     guard: "a leader counts copies of its own term's entries only; it counts all",
     removals: [
       rule(
-        'consensus/src/raft/commit-rule.ts#advanceCommitIndex',
+        'consensus/src/protocols/raft/commit-rule.ts#advanceCommitIndex',
         () =>
           (_, { commitIndex, matchIndexes }) => {
             const sorted = [...matchIndexes].sort((one, other) => other - one);
@@ -125,11 +125,11 @@ export const electionAndCommitGuards: readonly PlantedGuard[] = [
     standsBehindOthers: true,
     guard: 'an own ballot is durable before it is used, and others tell of it; both are forgotten',
     removals: [
-      rule('consensus/src/multi-paxos/hard-state.ts#decodeHardState', (original) => (bytes) => ({
+      rule('consensus/src/protocols/multi-paxos/hard-state.ts#decodeHardState', (original) => (bytes) => ({
         ...original(bytes),
         promised: 0,
       })),
-      rule('consensus/src/multi-paxos/following.ts#noteBallot', () => () => undefined),
+      rule('consensus/src/protocols/multi-paxos/following.ts#noteBallot', () => () => undefined),
     ],
     red: /election safety/,
   },
@@ -139,7 +139,7 @@ export const electionAndCommitGuards: readonly PlantedGuard[] = [
     guard: 'what phase 1 finds is proposed again; it is passed over',
     removals: [
       rule(
-        'consensus/src/multi-paxos/proposer.ts#onPromise',
+        'consensus/src/protocols/multi-paxos/proposer.ts#onPromise',
         (original) => (state, from, message) =>
           original(state, from, { ...message, accepted: [], chosenUpTo: 0 }),
       ),

@@ -13,32 +13,38 @@ import {
 } from './removal.ts';
 
 export const sticksToLeader = rule(
-  'consensus/src/leadership/leader-lease.ts#sticksToLeader',
+  'consensus/src/protocols/leadership/leader-lease.ts#sticksToLeader',
   () => () => false,
 );
 
 /** A pre-vote or pre-vote succeeds before anybody has answered it. */
-const standsUnasked = rule('consensus/src/raft/role-change.ts#becomePreCandidate', (original) => (state) => {
-  const campaigner = original(state);
-  for (const member of state.options.members) campaigner.grantedBy.add(member);
-  return campaigner;
-});
+const standsUnasked = rule(
+  'consensus/src/protocols/raft/role-change.ts#becomePreCandidate',
+  (original) => (state) => {
+    const campaigner = original(state);
+    for (const member of state.options.members) campaigner.grantedBy.add(member);
+    return campaigner;
+  },
+);
 
 export const preparesUnasked = rule(
-  'consensus/src/multi-paxos/stability.ts#preVoteSucceeded',
+  'consensus/src/protocols/multi-paxos/stability.ts#preVoteSucceeded',
   () => () => true,
 );
 
 const ignoresReason = (reason: string): Removal =>
   rule(
-    'consensus/src/raft/role-change.ts#becomeFollower',
+    'consensus/src/protocols/raft/role-change.ts#becomeFollower',
     (original) =>
       (state, because, ...rest) =>
         because === reason ? undefined : original(state, because, ...rest),
   );
 
 /** What others say that they have promised is not heard: the own ballot grows by one with each attempt. */
-const ballotsUnheard = rule('consensus/src/multi-paxos/following.ts#noteBallot', () => () => undefined);
+const ballotsUnheard = rule(
+  'consensus/src/protocols/multi-paxos/following.ts#noteBallot',
+  () => () => undefined,
+);
 
 const neverFails = (operation: AnyFunction | undefined): AnyFunction => {
   return async (...values) => operation?.(...values).catch(() => undefined);
@@ -46,7 +52,7 @@ const neverFails = (operation: AnyFunction | undefined): AnyFunction => {
 
 /** With every snapshot the log forgets all that is committed. */
 const forgetsAtOnce = method(
-  'consensus/src/replica/replica.ts#Replica#compacted',
+  'consensus/src/replication/replica/replica.ts#Replica#compacted',
   (compacted) => (replica, place) =>
     compacted.call(replica, { ...place, index: replica.status().commitIndex }),
 );
@@ -93,7 +99,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     scenario: '13-one-way-leader',
     protocols: paxos,
     guard: 'a leader that hears no quorum lets go; it does not',
-    removals: [rule('consensus/src/multi-paxos/stability.ts#hasLostItsQuorum', () => () => false)],
+    removals: [rule('consensus/src/protocols/multi-paxos/stability.ts#hasLostItsQuorum', () => () => false)],
     red: /not within 1000 ms: a steps down/,
   },
   {
@@ -122,7 +128,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     protocols: raft,
     guard: 'who misses its leader stands; it waits',
     removals: [
-      rule('consensus/src/raft/candidate.ts#campaign', (original) => (state, effects) => {
+      rule('consensus/src/protocols/raft/candidate.ts#campaign', (original) => (state, effects) => {
         if (state.currentTerm === 0) original(state, effects);
       }),
     ],
@@ -133,7 +139,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     protocols: paxos,
     guard: 'who misses its leader stands; it waits',
     removals: [
-      rule('consensus/src/multi-paxos/proposer.ts#onProposerTick', (original) => (state) => {
+      rule('consensus/src/protocols/multi-paxos/proposer.ts#onProposerTick', (original) => (state) => {
         if (state.promised === 0) original(state);
       }),
     ],
@@ -158,7 +164,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     guard: 'a majority is enough; all are waited for',
     removals: [
       rule(
-        'consensus/src/raft/commit-rule.ts#advanceCommitIndex',
+        'consensus/src/protocols/raft/commit-rule.ts#advanceCommitIndex',
         (original) => (log, view) =>
           original(log, { ...view, matchIndexes: [Math.min(...view.matchIndexes)] }),
       ),
@@ -171,7 +177,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     guard: 'a refused pre-vote tells of the higher term; it is passed over',
     removals: [
       rule(
-        'consensus/src/raft/voter.ts#onPreVoteRequest',
+        'consensus/src/protocols/raft/voter.ts#onPreVoteRequest',
         (original) =>
           (state, from, request, ...rest) =>
             request.term <= state.currentTerm ? undefined : original(state, from, request, ...rest),
@@ -197,7 +203,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     scenario: '15-hung-disk',
     protocols: paxos,
     guard: 'a leader whose disk hangs lets go; it does not notice',
-    removals: [method('consensus/src/multi-paxos/outbox.ts#Outbox#diskSilenceMs', () => () => 0)],
+    removals: [method('consensus/src/protocols/multi-paxos/outbox.ts#Outbox#diskSilenceMs', () => () => 0)],
     red: /not within 1000 ms: a steps down/,
   },
   {
@@ -216,14 +222,18 @@ export const livenessGuards: readonly PlantedGuard[] = [
     scenario: '16-bad-disk-wins-again',
     protocols: raft,
     guard: 'whom its disk deposed stands back; it does not',
-    removals: [rule('consensus/src/leadership/election-back-off.ts#noteDiskStalled', () => () => undefined)],
+    removals: [
+      rule('consensus/src/protocols/leadership/election-back-off.ts#noteDiskStalled', () => () => undefined),
+    ],
     red: /: a leads/,
   },
   {
     scenario: '16-bad-disk-wins-again',
     protocols: paxos,
     guard: 'whom its disk made let go leaves it to the others to stand; it does not',
-    removals: [rule('consensus/src/leadership/election-back-off.ts#noteDiskStalled', () => () => undefined)],
+    removals: [
+      rule('consensus/src/protocols/leadership/election-back-off.ts#noteDiskStalled', () => () => undefined),
+    ],
     red: /: a leads/,
   },
   {
@@ -232,8 +242,8 @@ export const livenessGuards: readonly PlantedGuard[] = [
     standsBehindOthers: true,
     guard: 'election timeouts are drawn anew, and one of two rivals goes first; neither is so',
     removals: [
-      rule('consensus/src/raft/election-restriction.ts#hasPrecedence', () => () => false),
-      rule('consensus/src/raft/state.ts#resetElectionTimer', () => (state) => {
+      rule('consensus/src/protocols/raft/election-restriction.ts#hasPrecedence', () => () => false),
+      rule('consensus/src/protocols/raft/state.ts#resetElectionTimer', () => (state) => {
         state.electionDueMs = state.nowMs + state.options.electionTimeoutMs[0];
       }),
     ],
@@ -244,7 +254,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     protocols: paxos,
     guard: 'a proposer waits before it stands again; it does not',
     removals: [
-      rule('consensus/src/multi-paxos/following.ts#resetStandTimer', () => (state) => {
+      rule('consensus/src/protocols/multi-paxos/following.ts#resetStandTimer', () => (state) => {
         state.standAtMs = state.nowMs;
       }),
     ],
@@ -256,7 +266,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     guard: 'a follower is sent one snapshot at a time; one after the other',
     removals: [
       rule(
-        'consensus/src/raft/progress.ts#newProgress',
+        'consensus/src/protocols/raft/progress.ts#newProgress',
         (original) =>
           (...values) =>
             Object.defineProperty(original(...values), 'isSnapshotUnderWay', {
@@ -272,7 +282,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     protocols: paxos,
     guard: 'a learner is sent one snapshot at a time; one after the other',
     removals: [
-      rule('consensus/src/multi-paxos/state.ts#startState', (original) => (...values) => {
+      rule('consensus/src/protocols/multi-paxos/state.ts#startState', (original) => (...values) => {
         const state = original(...values);
         state.snapshotOffers.set = () => state.snapshotOffers;
         return state;
@@ -292,7 +302,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     scenario: '18-slow-state-machine',
     protocols: both,
     guard: 'a replica whose state is too far behind listens to no peer; it takes everything in',
-    removals: [rule('consensus/src/replica/apply-queue.ts#mayListen', () => () => true)],
+    removals: [rule('consensus/src/replication/replica/apply-queue.ts#mayListen', () => () => true)],
     red: /bytes waited on c/,
   },
   {
@@ -300,7 +310,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     protocols: raft,
     guard: 'nobody stands while a vote of its own is being written; it stands',
     removals: [
-      rule('consensus/src/raft/state.ts#start', (original) => (...values) => {
+      rule('consensus/src/protocols/raft/state.ts#start', (original) => (...values) => {
         const state = original(...values);
         Object.defineProperty(state.durability, 'pendingVote', { value: undefined });
         return state;
@@ -312,7 +322,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     scenario: '63-slow-disks',
     protocols: paxos,
     guard: 'whoever has promised gives the others the time to write their promises; it stands again',
-    removals: [rule('consensus/src/leadership/pending-grant.ts#timeForGrantsMs', () => () => 0)],
+    removals: [rule('consensus/src/protocols/leadership/pending-grant.ts#timeForGrantsMs', () => () => 0)],
     red: /not within 1000 ms: one of b c leads/,
   },
   {
@@ -328,7 +338,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     guard: 'an acceptor tells of a higher promise when that is durable; it tells at once',
     removals: [
       method(
-        'consensus/src/multi-paxos/outbox.ts#Outbox#sendOncePromised',
+        'consensus/src/protocols/multi-paxos/outbox.ts#Outbox#sendOncePromised',
         () => (self, to, message) => self.send(to, message),
       ),
     ],

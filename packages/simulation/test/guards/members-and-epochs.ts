@@ -53,20 +53,23 @@ const membersStay: Removal = {
 
 /** A message counts in the present epoch, whichever it was sent in. */
 const epochsMix = method(
-  'consensus/src/replica/epochs.ts#Epochs#receive',
+  'consensus/src/replication/replica/epochs.ts#Epochs#receive',
   () => (self, from, _, wire) => self.run.receive(from, wire),
 );
 
-const leavesBehind = method('consensus/src/replica/epochs.ts#Epochs#leftBehind', () => () => undefined);
+const leavesBehind = method(
+  'consensus/src/replication/replica/epochs.ts#Epochs#leftBehind',
+  () => () => undefined,
+);
 const foundedForAnother = rule(
-  'consensus/src/raft/state.ts#foundingHardState',
+  'consensus/src/protocols/raft/state.ts#foundingHardState',
   (original) => (founding) => original({ ...founding, appointed: founding.members.at(-1) }),
 );
 
 /** The first disk on which each node was seen to learn. */
 const firstDisks = new Map<string, string>();
 const learnersByName = method(
-  'consensus/src/replica/reconfiguration.ts#Reconfiguration#asked',
+  'consensus/src/replication/replica/reconfiguration.ts#Reconfiguration#asked',
   (original) => (self, learner, ask) => {
     const diskId = firstDisks.get(learner) ?? ask.diskId;
     firstDisks.set(learner, diskId);
@@ -195,7 +198,9 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '52-ended-epoch-rests',
     protocols: both,
     guard: 'who hears that its epoch has passed asks to be brought along; it goes on as before',
-    removals: [method('consensus/src/replica/epochs.ts#Epochs#epochPassed', () => () => undefined)],
+    removals: [
+      method('consensus/src/replication/replica/epochs.ts#Epochs#epochPassed', () => () => undefined),
+    ],
     red: /not within 2000 ms: c is in epoch 4/,
   },
   {
@@ -217,7 +222,10 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'an end of the epoch that is refused for now is proposed again; it is taken for proposed',
     removals: [
-      method('consensus/src/replica/reconfiguration.ts#Reconfiguration#stopRefused', () => () => undefined),
+      method(
+        'consensus/src/replication/replica/reconfiguration.ts#Reconfiguration#stopRefused',
+        () => () => undefined,
+      ),
     ],
     red: /- epoch 2: a b/,
   },
@@ -273,7 +281,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'the founding hard state grants the first reign to the appointed; to another',
     removals: [
       rule(
-        'consensus/src/multi-paxos/initial-state.ts#foundingHardState',
+        'consensus/src/protocols/multi-paxos/initial-state.ts#foundingHardState',
         (original) => (founding) => original({ ...founding, appointed: founding.members.at(-1) }),
       ),
     ],
@@ -304,21 +312,23 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '58-after-the-end',
     protocols: raft,
     guard: 'whoever waits for what stands behind the end of an epoch is told to ask again; nobody is',
-    removals: [method('consensus/src/replica/proposals.ts#Proposals#orphan', () => () => undefined)],
+    removals: [
+      method('consensus/src/replication/replica/proposals.ts#Proposals#orphan', () => () => undefined),
+    ],
     red: /\+ client 1: put x 2 -> outcome unknown/,
   },
   {
     scenario: '59-joiner-learns-first',
     protocols: both,
     guard: 'who joins has caught up before the epoch ends; it need not have',
-    removals: [rule('consensus/src/learner/catch-up-source.ts#hasCaughtUp', () => () => true)],
+    removals: [rule('consensus/src/protocols/learner/catch-up-source.ts#hasCaughtUp', () => () => true)],
     red: /- change to a d -> ERR_NO_QUORUM/,
   },
   {
     scenario: '59-joiner-stays',
     protocols: both,
     guard: 'who joins is still there when the epoch ends; it need not be',
-    removals: [rule('consensus/src/learner/catch-up-source.ts#isStillThere', () => () => true)],
+    removals: [rule('consensus/src/protocols/learner/catch-up-source.ts#isStillThere', () => () => true)],
     red: /\+ client 1: put x 2 -> outcome unknown/,
   },
   {
@@ -344,7 +354,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'members are changed when so many of the next can vote that they are a quorum; at once',
     removals: [
       rule(
-        'consensus/src/groups/epoch-order.ts#changeTo',
+        'consensus/src/client/groups/epoch-order.ts#changeTo',
         (changeTo) => (next, present, renewed) =>
           changeTo(next, present, next.members.length < present.members.length ? [] : renewed),
       ),
@@ -357,7 +367,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'a disk is taken away when no order from before can take effect any more; at once',
     removals: [
       method(
-        'consensus/src/membership/group-follower.ts#GroupFollower#confirmed',
+        'consensus/src/cluster/membership/group-follower.ts#GroupFollower#confirmed',
         () => (groups, group) => groups.reported(group),
       ),
     ],

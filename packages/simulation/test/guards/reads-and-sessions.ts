@@ -2,7 +2,7 @@
 import { both, method, type PlantedGuard, paxos, raft, rule } from './removal.ts';
 
 export const forgetsSessions = method(
-  'consensus/src/state/session-table.ts#SessionTable#restore',
+  'consensus/src/replication/state/session-table.ts#SessionTable#restore',
   () => () => undefined,
 );
 
@@ -17,11 +17,11 @@ const ownTimeMs = (table: object, logTimeMs: number): number => {
 /** Both look at that clock: a session is as old as the one says, since what the other said. */
 const expireByOwnClock = [
   method(
-    'consensus/src/state/session-table.ts#SessionTable#open',
+    'consensus/src/replication/state/session-table.ts#SessionTable#open',
     (original) => (self, name, nonce, nowMs) => original.call(self, name, nonce, ownTimeMs(self, nowMs)),
   ),
   method(
-    'consensus/src/state/session-table.ts#SessionTable#record',
+    'consensus/src/replication/state/session-table.ts#SessionTable#record',
     (original) => (self, header, results, nowMs) =>
       original.call(self, header, results, ownTimeMs(self, nowMs)),
   ),
@@ -32,7 +32,7 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     scenario: '26-new-leaders-read',
     protocols: raft,
     guard: 'a new leader answers, by a round or by its lease, when it has committed in its own term; at once',
-    removals: [rule('consensus/src/raft/read-index.ts#hasCommittedInOwnTerm', () => () => true)],
+    removals: [rule('consensus/src/protocols/raft/read-index.ts#hasCommittedInOwnTerm', () => () => true)],
     red: /not linearizable/,
   },
   {
@@ -42,7 +42,7 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
       'a read sees all that phase 1 found open, chosen under the own ballot; what was known as chosen before',
     removals: [
       rule(
-        'consensus/src/multi-paxos/read-index.ts#readIndex',
+        'consensus/src/protocols/multi-paxos/read-index.ts#readIndex',
         () =>
           ({ chosenUpTo }) =>
             chosenUpTo,
@@ -55,7 +55,7 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     protocols: paxos,
     guard:
       'a lease is shorter than every time for which followers stick to a leader by as much as clocks may differ; it never ends',
-    removals: [rule('consensus/src/leadership/leader-lease.ts#holdsLease', () => () => true)],
+    removals: [rule('consensus/src/protocols/leadership/leader-lease.ts#holdsLease', () => () => true)],
     red: /not linearizable/,
   },
   {
@@ -63,7 +63,7 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     protocols: raft,
     guard:
       'a lease is shorter than every time for which followers stick to a leader by as much as clocks may differ; it never ends',
-    removals: [rule('consensus/src/leadership/leader-lease.ts#holdsLease', () => () => true)],
+    removals: [rule('consensus/src/protocols/leadership/leader-lease.ts#holdsLease', () => () => true)],
     red: /not linearizable/,
   },
   {
@@ -81,11 +81,15 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     protocols: raft,
     guard: 'a lease counts from the sending of the round; from the answer',
     removals: [
-      rule('consensus/src/raft/leader.ts#onHeartbeatReply', (original) => (state, leader, ...rest) => {
-        const before = leader.lease.confirmedSentMs;
-        original(state, leader, ...rest);
-        if (leader.lease.confirmedSentMs !== before) leader.lease.confirmedSentMs = state.nowMs;
-      }),
+      rule(
+        'consensus/src/protocols/raft/leader.ts#onHeartbeatReply',
+        (original) =>
+          (state, leader, ...rest) => {
+            const before = leader.lease.confirmedSentMs;
+            original(state, leader, ...rest);
+            if (leader.lease.confirmedSentMs !== before) leader.lease.confirmedSentMs = state.nowMs;
+          },
+      ),
     ],
     red: /not linearizable: .* saw 4 in key "x"/,
   },
@@ -94,12 +98,16 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     protocols: paxos,
     guard: 'a lease counts from the sending of the round; from the answer',
     removals: [
-      rule('consensus/src/multi-paxos/leader.ts#onHeartbeatReply', (original) => (state, ...rest) => {
-        const { lease } = state.proposer;
-        const before = lease?.confirmedSentMs;
-        original(state, ...rest);
-        if (lease?.confirmedSentMs !== before) lease.confirmedSentMs = state.nowMs;
-      }),
+      rule(
+        'consensus/src/protocols/multi-paxos/leader.ts#onHeartbeatReply',
+        (original) =>
+          (state, ...rest) => {
+            const { lease } = state.proposer;
+            const before = lease?.confirmedSentMs;
+            original(state, ...rest);
+            if (lease?.confirmedSentMs !== before) lease.confirmedSentMs = state.nowMs;
+          },
+      ),
     ],
     red: /not linearizable: .* saw 4 in key "x"/,
   },
@@ -109,7 +117,7 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     guard: 'a session read waits for what its session has seen; it does not',
     removals: [
       method(
-        'consensus/src/replica/reads.ts#PendingReads#serveFrom',
+        'consensus/src/replication/replica/reads.ts#PendingReads#serveFrom',
         (original) =>
           (self, read, _, ...rest) =>
             original.call(self, read, 0, ...rest),

@@ -16,7 +16,7 @@ const judgeTail = rule('storage/src/wal/tail-verdict.ts#judgeTail', () => () => 
 
 /** Snapshots are trusted as those of a machine that cannot have a second instance. */
 export const noSnapshotTrial = method(
-  'consensus/src/state/shared-state.ts#SharedStateDetector#isShared',
+  'consensus/src/replication/state/shared-state.ts#SharedStateDetector#isShared',
   () => async () => true,
 );
 
@@ -59,7 +59,7 @@ const ownWriteAtOnce: Removal = {
 };
 
 const startsWithoutState = rule(
-  'consensus/src/replica/snapshots/state-file.ts#restoreSnapshot',
+  'consensus/src/replication/replica/snapshots/state-file.ts#restoreSnapshot',
   (original) =>
     async (...values) =>
       original(...values).catch(() => undefined),
@@ -139,7 +139,10 @@ export const storageGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'what a received snapshot holds takes the place of the state; the state stays',
     removals: [
-      rule('consensus/src/replica/snapshots/state-file.ts#restoreSnapshot', () => async () => undefined),
+      rule(
+        'consensus/src/replication/replica/snapshots/state-file.ts#restoreSnapshot',
+        () => async () => undefined,
+      ),
     ],
     red: /a stops: entry/,
   },
@@ -147,7 +150,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     scenario: '34-snapshot-and-suffix',
     protocols: raft,
     guard: 'a snapshot takes the place of a log that conflicts with it; it leaves what follows',
-    removals: [rule('consensus/src/raft/snapshot-boundary.ts#replacesLog', () => () => false)],
+    removals: [rule('consensus/src/protocols/raft/snapshot-boundary.ts#replacesLog', () => () => false)],
     red: /a stops: only what the log holds is compacted/,
   },
   {
@@ -155,7 +158,10 @@ export const storageGuards: readonly PlantedGuard[] = [
     protocols: raft,
     guard: 'an append that begins below the snapshot joins the log; it is refused',
     removals: [
-      rule('consensus/src/raft/snapshot-boundary.ts#joinsLog', () => (log, prev) => log.matches(prev)),
+      rule(
+        'consensus/src/protocols/raft/snapshot-boundary.ts#joinsLog',
+        () => (log, prev) => log.matches(prev),
+      ),
     ],
     red: /snapshots were sent to a/,
   },
@@ -165,7 +171,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     guard: 'entries of an append that the snapshot holds are passed over; they are taken for news',
     removals: [
       rule(
-        'consensus/src/raft/snapshot-boundary.ts#isNewEntry',
+        'consensus/src/protocols/raft/snapshot-boundary.ts#isNewEntry',
         () =>
           (log, { index, reign: term }) =>
             !log.matches({ index, term }),
@@ -180,7 +186,7 @@ export const storageGuards: readonly PlantedGuard[] = [
       'an accept in a slot that the snapshot holds is acknowledged as it stands; it is taken for another value',
     removals: [
       rule(
-        'consensus/src/multi-paxos/learner.ts#assertSameValue',
+        'consensus/src/protocols/multi-paxos/learner.ts#assertSameValue',
         (original) => (held, proposed) => original(held ?? { ...proposed, timeMs: -1 }, proposed),
       ),
     ],
@@ -200,7 +206,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     guard: 'the snapshot before the newest is kept, and what came after it; the newest alone counts',
     removals: [
       rule(
-        'consensus/src/replica/snapshots/state-file.ts#basesOf',
+        'consensus/src/replication/replica/snapshots/state-file.ts#basesOf',
         (original) =>
           (...values) =>
             (original(...values) as unknown[]).slice(0, 1),
@@ -265,14 +271,16 @@ export const storageGuards: readonly PlantedGuard[] = [
     scenario: '42-non-deterministic',
     protocols: both,
     guard: 'a minority that differs stops, and without a majority all stop; nobody does',
-    removals: [rule('consensus/src/state/state-hash.ts#judgeDivergence', () => () => ({ type: 'open' }))],
+    removals: [
+      rule('consensus/src/replication/state/state-hash.ts#judgeDivergence', () => () => ({ type: 'open' })),
+    ],
     red: /not within 1000 ms: c stops/,
   },
   {
     scenario: '42-non-deterministic',
     protocols: both,
     guard: 'replicas compare what their states come to; they compare results alone',
-    removals: [rule('consensus/src/state/app-machine.ts#digestOf', () => () => null)],
+    removals: [rule('consensus/src/replication/state/app-machine.ts#digestOf', () => () => null)],
     red: /not within 1000 ms: c stops/,
   },
   {
@@ -280,9 +288,15 @@ export const storageGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'a snapshot that cannot be read is written anew; it is not',
     removals: [
-      method('consensus/src/replica/snapshots/snapshot-keeper.ts#SnapshotKeeper#want', () => () => undefined),
+      method(
+        'consensus/src/replication/replica/snapshots/snapshot-keeper.ts#SnapshotKeeper#want',
+        () => () => undefined,
+      ),
       // A pause in the commands would also replace the file.
-      method('consensus/src/replica/snapshots/pause-watch.ts#PauseWatch#applied', () => () => undefined),
+      method(
+        'consensus/src/replication/replica/snapshots/pause-watch.ts#PauseWatch#applied',
+        () => () => undefined,
+      ),
     ],
     red: /the replicas agree/,
   },

@@ -7,7 +7,7 @@ import { both, rule } from '../guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
 
 const foundsByMajority = rule(
-  'consensus/src/network/founding-record.ts#isFounded',
+  'consensus/src/node/network/founding-record.ts#isFounded',
   () => (pledges: number, members: number) => 2 * pledges > members,
 );
 const keepsLease = rule(
@@ -15,7 +15,7 @@ const keepsLease = rule(
   (leaseMsOf) => (tuning) => leaseMsOf({ ...tuning, isNetworked: false }),
 );
 const votesWhenBlank = rule(
-  'consensus/src/hosts/local/node-argument.ts#nodeArgument',
+  'consensus/src/cluster/hosts/local/node-argument.ts#nodeArgument',
   (nodeArgument) =>
     (...given) => ({ ...nodeArgument(...given), joins: undefined }),
 );

@@ -5,9 +5,9 @@ import type { MachinesRun as Run } from '../../src/machines/machines-run.ts';
 import { method } from '../guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
 
-const follower = 'consensus/src/membership/group-follower.ts#GroupFollower';
+const follower = 'consensus/src/cluster/membership/group-follower.ts#GroupFollower';
 const neverFinishes = method(
-  'consensus/src/membership/change-finisher.ts#ChangeFinisher#reported',
+  'consensus/src/cluster/membership/change-finisher.ts#ChangeFinisher#reported',
   () => () => undefined,
 );
 const fencesNothing = method(`${follower}#fence`, () => async () => true);

@@ -1,6 +1,6 @@
 /** The state machine of most tests on etcd, and what they look at in the simulated etcd. */
 import { defineStateMachine } from '@quorate/consensus';
-import { keysOf } from '../../../consensus/src/store/format/keys.ts';
+import { keysOf } from '../../../consensus/src/platform/stores/keys.ts';
 import { decodeSnapshots, type SnapshotInfo } from '../../../consensus/src/store/format/values.ts';
 import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/instance.ts';
 import type { InstancesRun } from '../../src/etcd/simulate-instances.ts';

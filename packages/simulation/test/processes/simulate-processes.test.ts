@@ -4,7 +4,7 @@ import { CodedError } from '@quorate/core';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { ClientRequests } from '../../../consensus/src/client/client-requests.ts';
 import { Session } from '../../../consensus/src/client/session.ts';
-import { GuestServer } from '../../../consensus/src/hosts/shared-directory/guest-server.ts';
+import { GuestServer } from '../../../consensus/src/cluster/hosts/shared-directory/guest-server.ts';
 import { Connection } from '../../../core/src/socket/connection.ts';
 import {
   interruptJoins,

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Power fails while pages are saved, merged and unpacked. `SQL_SEEDS=1-500` runs other seeds. */
 import { afterEach, expect, test, vi } from 'vitest';
-import { PagedKeeper } from '../../../consensus/src/replica/pages/paged-keeper.ts';
+import { PagedKeeper } from '../../../consensus/src/replication/replica/pages/paged-keeper.ts';
 import { Pages } from '../../../consensus/src/sql/pages.ts';
 import { names, Site } from './site.ts';
 

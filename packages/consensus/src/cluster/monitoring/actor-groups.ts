@@ -1,7 +1,8 @@
 /** Finds the groups of durable actors. The nodes are asked and not the groups, so that idle ones stay quiescent. */
+
+import type { MetricFamily } from '../../client/groups/service-registry.ts';
 import type { NamedGroup } from '../../format/group-catalog.ts';
 import { type ActorTotals, type ReplicaPosition, surveyedGroupsMax } from '../../format/node-message.ts';
-import type { MetricFamily } from '../../groups/service-registry.ts';
 import type { Observer } from './observer.ts';
 
 /** By name, from the replica that has applied most. A node of 0.2.0 reports none. */

@@ -1,8 +1,8 @@
 /** Writes the events of a cluster to the app's logger. */
 import { callApart } from '@quorate/core';
-import type { ClusterEvents } from '../../app/cluster-events.ts';
 import { describeGroup } from '../../format/names.ts';
-import type { ClusterLogger } from '../../options/log-option.ts';
+import type { ClusterEvents } from '../app/cluster-events.ts';
+import type { ClusterLogger } from '../options/log-option.ts';
 
 type Level = keyof ClusterLogger;
 type Line = readonly [level: Level, fields: object, message: string];

@@ -2,13 +2,13 @@
 
 import { CodedError, inTime, messageOf, type NodeId, onAbort } from '@quorate/core';
 import { abortedBy, eachOf } from '@quorate/core/internal';
-import type { App } from '../../app/app.ts';
-import type { Host, HostView } from '../../app/host.ts';
-import { missingModules } from '../../app/member-reports.ts';
 import type { Client } from '../../client/client.ts';
 import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
 import { platformOf } from '../../platform/platform.ts';
+import type { App } from '../app/app.ts';
+import type { Host, HostView } from '../app/host.ts';
+import { missingModules } from '../app/member-reports.ts';
 import { type ClusterHealth, type HealthFindings, judgeHealth } from './cluster-health.ts';
 import { NodeQuestions, slowNodesOf } from './node-questions.ts';
 import type { Observer } from './observer.ts';

@@ -1,7 +1,5 @@
 /** Asks the nodes for their reports, and gets by further questions what a node of 0.2.0 leaves out. */
 import type { NodeId } from '@quorate/core';
-import type { App } from '../../app/app.ts';
-import type { HostView } from '../../app/host.ts';
 import { nodeActorName } from '../../format/names.ts';
 import {
   type NodeReports,
@@ -9,6 +7,8 @@ import {
   type ReportMessage,
   surveyedGroupsMax,
 } from '../../format/node-message.ts';
+import type { App } from '../app/app.ts';
+import type { HostView } from '../app/host.ts';
 import type { TimedRoles } from './replica-lag.ts';
 
 type Question<Type> = ReportMessage & { readonly type: Type };

@@ -1,9 +1,9 @@
 /** What the command line reads of a cluster beyond its public API. None of it opens or creates a group. */
 import { invariant } from '@quorate/core';
+import type { Group } from '../../client/groups/group.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
 import type { NamedGroup } from '../../format/group-catalog.ts';
 import type { NodeReports } from '../../format/node-message.ts';
-import type { Group } from '../../groups/group.ts';
 
 export interface Observer {
   /** The value of the option `groups`. */

@@ -1,9 +1,10 @@
 /** The metrics of a cluster in Prometheus's text format, whose units are seconds and bytes. */
-import type { App } from '../../app/app.ts';
+
+import type { ActorSource } from '../../client/groups/service-actor.ts';
+import type { MetricFamily } from '../../client/groups/service-registry.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
-import type { ActorSource } from '../../groups/service-actor.ts';
-import type { MetricFamily } from '../../groups/service-registry.ts';
+import type { App } from '../app/app.ts';
 import { actorMetrics, actorTotalsOf } from './actor-groups.ts';
 import type { ClusterMetrics } from './cluster-monitor.ts';
 import { observerOf } from './observer.ts';

@@ -1,9 +1,9 @@
 /** Gets the findings of the services from the controller, wherever it runs, so that all processes report the same health. */
 import { defineActor, hasCode, type NodeId } from '@quorate/core';
-import type { App } from '../../app/app.ts';
-import type { Host } from '../../app/host.ts';
 import { controllerActorName, nodeActorName } from '../../format/names.ts';
 import type { ProblemsMessage, ServiceFindings } from '../../format/node-message.ts';
+import type { App } from '../app/app.ts';
+import type { Host } from '../app/host.ts';
 
 const nothing: ServiceFindings = { problems: [], copies: [] };
 

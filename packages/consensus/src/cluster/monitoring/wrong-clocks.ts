@@ -1,5 +1,5 @@
 /** Finds the members whose clocks could leave the cluster without an agreed time if another member failed. */
-import { wallSkewMsMax } from '../../state/wall-time.ts';
+import { wallSkewMsMax } from '../../replication/state/wall-time.ts';
 import type { TimedRoles } from './replica-lag.ts';
 
 export interface WrongClock {

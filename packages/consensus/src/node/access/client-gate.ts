@@ -4,6 +4,7 @@
  */
 import { CodedError, errorToData, isName, type NodeId, type NodeRuntime } from '@quorate/core';
 import { type Envelope, envelopeKinds } from '@quorate/core/internal';
+import { serviceActorName } from '../../client/groups/service-actor.ts';
 import { may, type NamedClient, type Right, type ServiceResource } from '../../format/client-list.ts';
 import { typesQuestion } from '../../format/earlier-releases.ts';
 import type { WantedGroup } from '../../format/group-catalog.ts';
@@ -12,9 +13,8 @@ import { decodeReplicaMessage, noQueries } from '../../format/message-codec.ts';
 import { groupOfReplicaActor, nodeActorName, reservedKeyOf } from '../../format/names.ts';
 import { decodePayload, isBatch, payloadIdentity } from '../../format/payload.ts';
 import { groupsMax } from '../../format/tuning.ts';
-import { serviceActorName } from '../../groups/service-actor.ts';
-import { refuse, reject } from '../../replica/clients.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
+import { refuse, reject } from '../../replication/replica/clients.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
 
 export interface GateParts {
   readonly runtime: Pick<NodeRuntime, 'node' | 'refFrom' | 'refuse'>;

@@ -11,8 +11,8 @@ import {
   type ServiceResource,
 } from '../../format/client-list.ts';
 import { unlistedText } from '../../format/recognized-texts.ts';
-import type { ClientAdmission } from '../../network/member-mesh.ts';
 import { platformOf } from '../../platform/platform.ts';
+import type { ClientAdmission } from '../network/member-mesh.ts';
 import type { NodeCheck } from '../node-report.ts';
 import { ClientGate, type GateParts, resourceOfGroup } from './client-gate.ts';
 

@@ -1,7 +1,7 @@
 /** Lets groups drop what they can spare when memory or etcd's quota is short. That changes their state, so it takes commands. */
-import type { GroupSource } from '../../groups/group-source.ts';
-import type { HistoryBudget } from '../../state/built-in.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { GroupSource } from '../../client/groups/group-source.ts';
+import type { HistoryBudget } from '../../replication/state/built-in.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
 
 /** By the number of their group. */
 export type GroupStates = ReadonlyMap<number, ReplicatedState | undefined>;

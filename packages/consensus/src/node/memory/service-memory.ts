@@ -1,8 +1,8 @@
 /** The memory guard for Quorate's own service actors, whose data does not pass through a log. */
 import { CodedError, type NodeId } from '@quorate/core';
+import type { ServiceContext } from '../../client/groups/service-actor.ts';
 import { shortageMessage } from '../../format/recognized-texts.ts';
-import type { ServiceContext } from '../../groups/service-actor.ts';
-import type { MemoryRoom } from '../../replica/memory/memory-gate.ts';
+import type { MemoryRoom } from '../../replication/replica/memory/memory-gate.ts';
 
 /** The property under which a `ServiceContext` has its `MemoryRoom`. It is a symbol, because it is not offered to apps. */
 export const memoryKey: unique symbol = Symbol.for('quorate.memory');

@@ -4,7 +4,7 @@
  */
 import { messageOf, type Timer } from '@quorate/core';
 import { platformOf } from '../../platform/platform.ts';
-import type { Fetch, SideHost } from '../../state/pages/side-host.ts';
+import type { Fetch, SideHost } from '../../replication/state/pages/side-host.ts';
 import { SqlError } from '../engine/sql-error.ts';
 import { firstAttemptOf, outgrown } from '../engine/transaction.ts';
 import { checkedValue, type SqlStatement } from '../engine/values.ts';

@@ -1,6 +1,7 @@
 /** `Database.execute` for the command line. */
-import { databaseMachine } from '../../app/app-modules.ts';
-import type { GroupSource } from '../../groups/group-source.ts';
+
+import type { GroupSource } from '../../client/groups/group-source.ts';
+import { databaseMachine } from '../../cluster/app/app-modules.ts';
 import { Database, type SqlCallOptions, sqlCodeOf, withoutLimits } from '../database.ts';
 import { DatabaseGroup } from '../database-group.ts';
 import { mayOnlyRead } from '../engine/allowed.ts';

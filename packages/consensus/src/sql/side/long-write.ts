@@ -1,6 +1,6 @@
 /** The node's half of a command that outgrows its first attempt. */
 import { invariant } from '@quorate/core';
-import { Deferred, type SideHost } from '../../state/pages/side-host.ts';
+import { Deferred, type SideHost } from '../../replication/state/pages/side-host.ts';
 import type { SqlLimits } from '../engine/limits.ts';
 import { firstAttemptOf, forgetCachesOf, outgrown } from '../engine/transaction.ts';
 import type { Pages } from '../pages.ts';

@@ -1,7 +1,7 @@
 /** Starts the long calls of one replica in side threads, each on an image of the pages. */
 import { platformOf } from '../../platform/platform.ts';
 import { threadsMax } from '../../platform/side-task.ts';
-import type { SideHost } from '../../state/pages/side-host.ts';
+import type { SideHost } from '../../replication/state/pages/side-host.ts';
 import { compiledModule } from '../engine/binary.ts';
 import type { PageImage } from '../page-image.ts';
 import type { PageRequest, SharedImage } from './thread-pages.ts';

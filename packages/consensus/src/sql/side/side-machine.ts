@@ -1,5 +1,5 @@
 /** Moves the long calls of a machine of `statementsOn` to side threads. */
-import type { CommandContext, StateMachine } from '../../state-machine.ts';
+import type { CommandContext, StateMachine } from '../../replication/state-machine.ts';
 import type { SqlStatement } from '../engine/values.ts';
 import type { SqlState } from '../sql-state.ts';
 import { answerOrOpen } from './cursor.ts';

@@ -1,7 +1,7 @@
 /** An image as a side thread sees it. The thread reads the replica's file, and asks the node for pages that are not there. */
 import { invariant } from '@quorate/core';
 import type { SideLink } from '../../platform/side-task.ts';
-import { isIntact, pageBytes } from '../../state/pages/page-format.ts';
+import { isIntact, pageBytes } from '../../replication/state/pages/page-format.ts';
 import { compiledModule } from '../engine/binary.ts';
 import { Pages } from '../pages.ts';
 

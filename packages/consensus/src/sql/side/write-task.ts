@@ -1,8 +1,8 @@
 /** Applies one command in a side thread, like a replica that was restored just before it. */
 import type { SideLink } from '../../platform/side-task.ts';
-import { pagedKey } from '../../state/paged.ts';
-import type { Marks } from '../../state/pages/page-format.ts';
-import type { CommandContext } from '../../state-machine.ts';
+import { pagedKey } from '../../replication/state/paged.ts';
+import type { Marks } from '../../replication/state/pages/page-format.ts';
+import type { CommandContext } from '../../replication/state-machine.ts';
 import { statementsOn, type Write } from '../database-statements.ts';
 import { SqlError } from '../engine/sql-error.ts';
 import { secondAttemptOf } from '../engine/transaction.ts';

@@ -1,6 +1,6 @@
 /** Keeps the draft of one replica. It runs on the node's thread until a statement is long, and then in a side thread. */
 import type { Timer } from '@quorate/core';
-import type { SideHost } from '../../state/pages/side-host.ts';
+import type { SideHost } from '../../replication/state/pages/side-host.ts';
 import { budgets } from '../engine/limits.ts';
 import type { PageStore } from '../engine/page-store.ts';
 import type { Pages } from '../pages.ts';

@@ -3,7 +3,7 @@
 import type { CodedError } from '@quorate/core';
 import { Turns, whenAborted } from '@quorate/core/internal';
 import { callBytesMax, callTimeoutMsDefault, callTimeoutMsMax } from '../../client/waiting-call.ts';
-import type { Fetch } from '../../state/pages/side-host.ts';
+import type { Fetch } from '../../replication/state/pages/side-host.ts';
 import type { DatabaseGroup } from '../database-group.ts';
 import { mayOnlyRead, noTransactions } from '../engine/allowed.ts';
 import { budgetOf, limitsOfTransaction, type SqlLimits, textBytesMax, valuesMax } from '../engine/limits.ts';

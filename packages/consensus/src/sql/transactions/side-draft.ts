@@ -2,7 +2,7 @@
 import { serialize } from 'node:v8';
 import { messageOf } from '@quorate/core';
 import { platformOf } from '../../platform/platform.ts';
-import type { Fetch, SideHost } from '../../state/pages/side-host.ts';
+import type { Fetch, SideHost } from '../../replication/state/pages/side-host.ts';
 import type { PageImage } from '../page-image.ts';
 import type { CursorName } from '../side/read-messages.ts';
 import { callAside } from '../side/side-calls.ts';

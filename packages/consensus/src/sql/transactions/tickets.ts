@@ -1,5 +1,5 @@
 /** The replicated queue of a database's writers. While a transaction's ticket is first, only its commit changes pages. */
-import type { Ticket } from '../../state/pages/page-format.ts';
+import type { Ticket } from '../../replication/state/pages/page-format.ts';
 
 export type TicketCommand =
   /** For a ticket that is already in the queue, this is a renewal. */

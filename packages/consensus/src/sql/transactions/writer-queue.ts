@@ -1,8 +1,8 @@
 /** The replica's half of transactions: decides who may write, and passes the holder's statements to its draft. */
 
 import { invariant } from '@quorate/core';
-import type { Ticket } from '../../state/pages/page-format.ts';
-import { type CommandContext, NotYet } from '../../state-machine.ts';
+import type { Ticket } from '../../replication/state/pages/page-format.ts';
+import { type CommandContext, NotYet } from '../../replication/state-machine.ts';
 import { checkWriterQuery } from '../database-shapes.ts';
 import type { Write } from '../database-statements.ts';
 import { checkedValue, digestWith } from '../engine/values.ts';

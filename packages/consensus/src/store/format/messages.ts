@@ -1,6 +1,6 @@
 /** What the app's thread and the node of an instance on a store say to each other, beside `format/node-message.ts`. */
 import type { NodeArgument } from '../../format/node-message.ts';
-import type { StoreOptions, StorePlace } from '../../options/store-options.ts';
+import type { StoreOptions, StorePlace } from '../../platform/stores/store-options.ts';
 
 /** What the app's thread gives to the node's actor, as a structured clone. */
 export interface EngineArgument

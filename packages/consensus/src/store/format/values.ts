@@ -19,8 +19,8 @@ import type { Epoch } from '../../format/epoch.ts';
 import type { Formats } from '../../format/formats.ts';
 import { foundingLevel } from '../../format/level.ts';
 import { type HashValue, hashValueSchema } from '../../format/message.ts';
-import type { Entry, LogIndex, Proposal, Reign } from '../../protocol.ts';
-import { requestBytesMax, type Stored } from '../store.ts';
+import { requestBytesMax, type Stored } from '../../platform/stores/store.ts';
+import type { Entry, LogIndex, Proposal, Reign } from '../../protocols/protocol.ts';
 
 export const engineFormat = 1;
 /** The size of a snapshot's chunks, except the last. */

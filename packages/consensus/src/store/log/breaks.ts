@@ -1,6 +1,6 @@
 /** What a break means for a state: past it, all counts continue as if the state had been restored from a backup there. */
 import { countAt } from '../../format/count-at.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
 import type { Prefix } from './open-prefix.ts';
 
 /** For a break at which the clock gives no higher number, because the data was restored with a larger `countFrom`. */

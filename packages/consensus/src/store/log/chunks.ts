@@ -1,8 +1,8 @@
 /** Stores the bytes of a snapshot as chunks that fit into a request, and reads them back. */
 import { createHash } from 'node:crypto';
-import { chunkKey, chunksOf, type Keys } from '../format/keys.ts';
+import { chunkKey, chunksOf, type Keys } from '../../platform/stores/keys.ts';
+import type { Operation, StoreRequests } from '../../platform/stores/store.ts';
 import { chunkBytes, type SnapshotInfo } from '../format/values.ts';
-import type { Operation, StoreRequests } from '../store.ts';
 
 /** Holds one chunk in memory at a time. @param write is called for each chunk, after the previous call has resolved */
 export async function writeChunks(

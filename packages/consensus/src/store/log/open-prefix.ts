@@ -1,11 +1,12 @@
 /** Finds or creates the data under a prefix, and the blank state of one of its groups. */
 import { CodedError } from '@quorate/core';
 import type { CatalogEntry } from '../../format/group-catalog.ts';
-import type { LogIndex } from '../../protocol.ts';
-import { canRun, versionMissing } from '../../state/machine-versions.ts';
-import { ReplicatedState } from '../../state/replicated-state.ts';
-import type { StateMachineDefinition } from '../../state-machine.ts';
-import type { Keys } from '../format/keys.ts';
+import type { Keys } from '../../platform/stores/keys.ts';
+import type { Break, Guard, StoreRequests } from '../../platform/stores/store.ts';
+import type { LogIndex } from '../../protocols/protocol.ts';
+import { canRun, versionMissing } from '../../replication/state/machine-versions.ts';
+import { ReplicatedState } from '../../replication/state/replicated-state.ts';
+import type { StateMachineDefinition } from '../../replication/state-machine.ts';
 import {
   decodeGate,
   decodeIdentity,
@@ -15,7 +16,6 @@ import {
   type Gate,
   type Identity,
 } from '../format/values.ts';
-import type { Break, Guard, StoreRequests } from '../store.ts';
 
 export interface Prefix {
   /** Holds until the data is closed, removed or replaced. */

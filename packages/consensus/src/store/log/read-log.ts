@@ -1,6 +1,7 @@
 /** Reads the log of a group from the keys that exist. It needs none of etcd's history, so etcd may compact at any time. */
 import { CodedError } from '@quorate/core';
-import type { Keys } from '../format/keys.ts';
+import type { Keys } from '../../platform/stores/keys.ts';
+import type { Guard, Outcome, Stored, StoreRequests } from '../../platform/stores/store.ts';
 import {
   decodeGate,
   decodeSnapshots,
@@ -9,7 +10,6 @@ import {
   type Place,
   type SnapshotInfo,
 } from '../format/values.ts';
-import type { Guard, Outcome, Stored, StoreRequests } from '../store.ts';
 import { readChunks } from './chunks.ts';
 import { groupRemoved } from './open-prefix.ts';
 import { wasLost } from './trimmed-records.ts';

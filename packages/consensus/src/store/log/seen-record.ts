@@ -1,8 +1,8 @@
 /** The newest record of any group that an instance has read. After a restart of its thread, the store must still have it. */
-import { keysOf } from '../format/keys.ts';
+import { keysOf } from '../../platform/stores/keys.ts';
+import { LastingValue } from '../../platform/stores/lasting-value.ts';
+import type { StoreRequests } from '../../platform/stores/store.ts';
 import type { Place } from '../format/values.ts';
-import { LastingValue } from '../lasting-value.ts';
-import type { StoreRequests } from '../store.ts';
 import { requireRecord } from './read-log.ts';
 
 interface Seen {

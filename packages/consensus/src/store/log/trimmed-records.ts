@@ -5,9 +5,9 @@
  * A writer appends under a new name after every failure, so all records of one name belong to one history. A log that
  * has had a later record of that name has therefore had the earlier ones. The key `writers` lists the last of each.
  */
-import type { Keys } from '../format/keys.ts';
+import type { Keys } from '../../platform/stores/keys.ts';
+import type { Stored, StoreRequests } from '../../platform/stores/store.ts';
 import { decodeSnapshots, decodeWriters, type Place, type Writers, writersMax } from '../format/values.ts';
-import type { Stored, StoreRequests } from '../store.ts';
 
 /**
  * Whether the log has certainly never had the record at `place`. It is false where `writers` does not cover the record.

@@ -5,7 +5,8 @@
  * restore may take the prefix over. Every write compares the revision of `id`, so one that arrives late has no effect.
  */
 import { type Clock, CodedError } from '@quorate/core';
-import { type Keys, keysOf } from '../format/keys.ts';
+import { type Keys, keysOf } from '../../platform/stores/keys.ts';
+import { endOf, type Guard, type Operation, type Store } from '../../platform/stores/store.ts';
 import {
   decodeIdentity,
   encodeJson,
@@ -15,7 +16,6 @@ import {
   restoredClaim,
 } from '../format/values.ts';
 import { writeChunks } from '../log/chunks.ts';
-import { endOf, type Guard, type Operation, type Store } from '../store.ts';
 import { retrying } from './retrying.ts';
 
 export interface RestoredState {

@@ -1,6 +1,6 @@
 /** The store as it was at one revision. The instances can go on writing, saving and trimming while it is read. */
 import { type Clock, invariant } from '@quorate/core';
-import type { Store, Stored, StoreRequests } from '../store.ts';
+import type { Store, Stored, StoreRequests } from '../../platform/stores/store.ts';
 import { retrying } from './retrying.ts';
 
 /** To be called before {@link frozenAt}. @returns the only revision that a store without history can then read */

@@ -2,16 +2,16 @@
 import { type Clock, CodedError } from '@quorate/core';
 import type { NextEpoch } from '../../format/epoch.ts';
 import type { CatalogEntry } from '../../format/group-catalog.ts';
-import type { LogIndex } from '../../protocol.ts';
-import { noMachine } from '../../state/no-machine.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
-import type { StateMachineDefinition } from '../../state-machine.ts';
-import { type Keys, keysOf } from '../format/keys.ts';
+import { type Keys, keysOf } from '../../platform/stores/keys.ts';
+import type { StoreRequests } from '../../platform/stores/store.ts';
+import type { LogIndex } from '../../protocols/protocol.ts';
+import { noMachine } from '../../replication/state/no-machine.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
+import type { StateMachineDefinition } from '../../replication/state-machine.ts';
 import { decodeMark, decodeRecord, logStart, type Mark } from '../format/values.ts';
 import { passBreaks } from '../log/breaks.ts';
 import { openGroup, openPrefix, type Prefix } from '../log/open-prefix.ts';
 import { readLog, readRecords } from '../log/read-log.ts';
-import type { StoreRequests } from '../store.ts';
 import { frozenAt } from './frozen-store.ts';
 
 export interface ReplayedGroup {

@@ -1,5 +1,5 @@
 /** What passes between a backup and the thread that replays the groups for it. */
-import type { StoreOptions } from '../../options/store-options.ts';
+import type { StoreOptions } from '../../platform/stores/store-options.ts';
 import type { ReplayedGroup } from './replay-groups.ts';
 
 export interface ReplayArgument {

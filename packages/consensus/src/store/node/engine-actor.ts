@@ -1,7 +1,7 @@
 /** The actor of an instance's node in its worker thread: provides the store and the app's modules to `engine-node.ts`. */
 import { type Behavior, defineActor, messageOf } from '@quorate/core';
+import { asServiceActor } from '../../client/groups/service-actor.ts';
 import type { MachineMessage, SpawnMessage } from '../../format/node-message.ts';
-import { asServiceActor } from '../../groups/service-actor.ts';
 import { nodeLoader } from '../../node/node-loader.ts';
 import { NodeMachines } from '../../node/node-machines.ts';
 import { hasType, requireApp } from '../../node/run-node.ts';

@@ -3,13 +3,13 @@ import { type ActorContext, defineActor, hasCode, invariant, messageOf } from '@
 import { replicaActorName } from '../../format/names.ts';
 import { groupsMax } from '../../format/tuning.ts';
 import { answerForRemovedGroups } from '../../node/removed-groups.ts';
-import { replicaMailbox } from '../../replica/open-replica.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
-import type { StateMachineDefinition } from '../../state-machine.ts';
-import { keysOf } from '../format/keys.ts';
+import { keysOf } from '../../platform/stores/keys.ts';
+import { endOf, operationsMax } from '../../platform/stores/store.ts';
+import { replicaMailbox } from '../../replication/replica/open-replica.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
+import type { StateMachineDefinition } from '../../replication/state-machine.ts';
 import { decodeGate, encodeJson } from '../format/values.ts';
 import type { Prefix } from '../log/open-prefix.ts';
-import { endOf, operationsMax } from '../store.ts';
 import { GroupSlot, type GroupSlotParts, type SharedSlotParts } from './group-slot.ts';
 
 export interface EngineGroupsParts extends SharedSlotParts {

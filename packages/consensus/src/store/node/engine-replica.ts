@@ -10,27 +10,32 @@ import { encodeCreateGroup, isBatch, payloadIdentity } from '../../format/payloa
 import type { ReplicaTuning } from '../../format/tuning.ts';
 import { unappliedProblem } from '../../format/unapplied-entry.ts';
 import { platformOf } from '../../platform/platform.ts';
-import type { Reign } from '../../protocol.ts';
-import { ClientDispatch } from '../../replica/client-dispatch.ts';
-import { type Asker, reject, type StatusWatchers, WaitingClients } from '../../replica/clients.ts';
-import { Admission } from '../../replica/flow/admission.ts';
-import type { MemoryRoom } from '../../replica/memory/memory-gate.ts';
-import type { NodeBudgets } from '../../replica/node-budgets.ts';
-import { Proposals } from '../../replica/proposals.ts';
-import { Reads } from '../../replica/reads.ts';
-import { VersionGate } from '../../replica/version-gate.ts';
-import { WaitingReads } from '../../replica/waiting-reads.ts';
-import type { WallSource } from '../../replica/wall-time/clock-comparison.ts';
-import { LogTime } from '../../replica/wall-time/log-time.ts';
-import { WallClock } from '../../replica/wall-time/wall-clock.ts';
-import { uncheckedReplayWarning } from '../../state/app-code.ts';
-import { tellingOfThrows } from '../../state/app-machine.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
-import type { Keys } from '../format/keys.ts';
+import type { Keys } from '../../platform/stores/keys.ts';
+import { requestMsMax } from '../../platform/stores/store.ts';
+import type { Reign } from '../../protocols/protocol.ts';
+import { ClientDispatch } from '../../replication/replica/client-dispatch.ts';
+import {
+  type Asker,
+  reject,
+  type StatusWatchers,
+  WaitingClients,
+} from '../../replication/replica/clients.ts';
+import { Admission } from '../../replication/replica/flow/admission.ts';
+import type { MemoryRoom } from '../../replication/replica/memory/memory-gate.ts';
+import type { NodeBudgets } from '../../replication/replica/node-budgets.ts';
+import { Proposals } from '../../replication/replica/proposals.ts';
+import { Reads } from '../../replication/replica/reads.ts';
+import { VersionGate } from '../../replication/replica/version-gate.ts';
+import { WaitingReads } from '../../replication/replica/waiting-reads.ts';
+import type { WallSource } from '../../replication/replica/wall-time/clock-comparison.ts';
+import { LogTime } from '../../replication/replica/wall-time/log-time.ts';
+import { WallClock } from '../../replication/replica/wall-time/wall-clock.ts';
+import { uncheckedReplayWarning } from '../../replication/state/app-code.ts';
+import { tellingOfThrows } from '../../replication/state/app-machine.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
 import type { SnapshotInfo } from '../format/values.ts';
 import type { OpenedGroup, Prefix } from '../log/open-prefix.ts';
 import type { SeenRecord } from '../log/seen-record.ts';
-import { requestMsMax } from '../store.ts';
 import { GateUpgrade, type GateUpgradeParts } from './gate-upgrade.ts';
 import type { Instances } from './instances.ts';
 import { LogOrder } from './log-order.ts';

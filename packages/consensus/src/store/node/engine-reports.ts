@@ -1,7 +1,7 @@
 /** What the node of an instance tells the app about itself and the other instances. */
 import type { NodeMetrics, NodeRoles } from '../../format/node-message.ts';
-import { noMachine } from '../../state/no-machine.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
+import { noMachine } from '../../replication/state/no-machine.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
 import type { InstanceStatus } from '../format/messages.ts';
 import type { GroupSlot } from './group-slot.ts';
 import type { LivingInstance } from './instances.ts';

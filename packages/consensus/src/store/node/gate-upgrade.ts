@@ -10,12 +10,12 @@ import { describeVersion } from '../../format/effects-version.ts';
 import { builtInKindOf, formatsAtLevel, newestFormats } from '../../format/formats.ts';
 import { newestLevel } from '../../format/level.ts';
 import { encodeStop } from '../../format/payload.ts';
-import type { LogTime } from '../../replica/wall-time/log-time.ts';
-import { canUpgrade } from '../../state/machine-versions.ts';
-import { noMachine } from '../../state/no-machine.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
+import { presenceMs } from '../../platform/stores/store.ts';
+import type { LogTime } from '../../replication/replica/wall-time/log-time.ts';
+import { canUpgrade } from '../../replication/state/machine-versions.ts';
+import { noMachine } from '../../replication/state/no-machine.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
 import { encodeRecord, type Gate } from '../format/values.ts';
-import { presenceMs } from '../store.ts';
 import type { Instances, LivingInstance } from './instances.ts';
 import type { Connection, SharedLog } from './shared-log.ts';
 

@@ -5,16 +5,16 @@
  * for theirs. Every listed instance counts towards that majority, because a slow one cannot be told from one that has crashed.
  */
 import type { Clock } from '@quorate/core';
+import type { Keys } from '../../platform/stores/keys.ts';
+import type { Store, Stored } from '../../platform/stores/store.ts';
 import {
   ClockComparison,
   jumpMsMax,
   type WallReading,
   type WallSource,
-} from '../../replica/wall-time/clock-comparison.ts';
-import { describeSkew, wallSkewMsMax } from '../../state/wall-time.ts';
-import type { Keys } from '../format/keys.ts';
+} from '../../replication/replica/wall-time/clock-comparison.ts';
+import { describeSkew, wallSkewMsMax } from '../../replication/state/wall-time.ts';
 import { decodePresence, type ShownClock } from '../format/values.ts';
-import type { Store, Stored } from '../store.ts';
 import type { Instances } from './instances.ts';
 
 export interface InstanceClocksParts {

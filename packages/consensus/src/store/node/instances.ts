@@ -10,9 +10,9 @@ import {
 } from '../../format/formats.ts';
 import { newestLevel } from '../../format/level.ts';
 import { release } from '../../format/release.ts';
-import type { Keys } from '../format/keys.ts';
+import type { Keys } from '../../platform/stores/keys.ts';
+import { presenceMs, type Store } from '../../platform/stores/store.ts';
 import { decodePresence, encodeJson, type Presence, type ShownClock } from '../format/values.ts';
-import { presenceMs, type Store } from '../store.ts';
 
 export interface InstancesParts {
   readonly store: Pick<Store, 'showPresence' | 'scan' | 'transact'>;

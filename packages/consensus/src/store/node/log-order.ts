@@ -5,11 +5,11 @@
 import { assertNever, type Clock } from '@quorate/core';
 import type { Epoch } from '../../format/epoch.ts';
 import { etcdCommandBytesMax, localNodeName } from '../../format/on-etcd.ts';
-import type { LogIndex, Proposal } from '../../protocol.ts';
-import type { Order, OrderInput } from '../../replica/order.ts';
-import type { Proposals } from '../../replica/proposals.ts';
-import type { Reads } from '../../replica/reads.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { LogIndex, Proposal } from '../../protocols/protocol.ts';
+import type { Order, OrderInput } from '../../replication/replica/order.ts';
+import type { Proposals } from '../../replication/replica/proposals.ts';
+import type { Reads } from '../../replication/replica/reads.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
 import { encodeRecord } from '../format/values.ts';
 import type { RecordFeed } from './record-feed.ts';
 import type { SharedLog } from './shared-log.ts';

@@ -1,9 +1,9 @@
 /** Follows how full etcd is: it warns, limits histories, holds back snapshots that would exceed the quota, and rejects new data before that. */
 import type { Clock } from '@quorate/core';
-import type { MemoryRoom } from '../../replica/memory/memory-gate.ts';
-import type { HistoryBudget } from '../../state/built-in.ts';
-import type { Keys } from '../format/keys.ts';
-import type { Space, Store } from '../store.ts';
+import type { Keys } from '../../platform/stores/keys.ts';
+import type { Space, Store } from '../../platform/stores/store.ts';
+import type { MemoryRoom } from '../../replication/replica/memory/memory-gate.ts';
+import type { HistoryBudget } from '../../replication/state/built-in.ts';
 import { CompactionCost } from './compaction-cost.ts';
 
 const measureEveryMs = 10_000;

@@ -3,10 +3,10 @@
  * records, which is where marks and snapshots are taken.
  */
 import { type Clock, CodedError } from '@quorate/core';
-import { ApplyQueue } from '../../replica/apply-queue.ts';
-import type { WaitingClients } from '../../replica/clients.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
-import { TimeSlices } from '../../state/time-slices.ts';
+import { ApplyQueue } from '../../replication/replica/apply-queue.ts';
+import type { WaitingClients } from '../../replication/replica/clients.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
+import { TimeSlices } from '../../replication/state/time-slices.ts';
 import { decodeRecord, logStart, type Place } from '../format/values.ts';
 import { passBreaks } from '../log/breaks.ts';
 import type { Prefix } from '../log/open-prefix.ts';

@@ -8,8 +8,8 @@
 import type { Clock, Random, Timer } from '@quorate/core';
 import { etcdLeaseSlackMs } from '../../format/on-etcd.ts';
 import { encodeStamped } from '../../format/payload.ts';
-import type { WallClock } from '../../replica/wall-time/wall-clock.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { WallClock } from '../../replication/replica/wall-time/wall-clock.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
 
 /** All instances stamp with one reign, above those of any cluster that the state was moved from. */
 const reign = 2 ** 40;

@@ -8,7 +8,8 @@
 
 import { atDeadline, type Clock, CodedError, hasCode, type Random, type Timer } from '@quorate/core';
 import { backoffMs } from '@quorate/core/internal';
-import type { Keys } from '../format/keys.ts';
+import type { Keys } from '../../platform/stores/keys.ts';
+import type { Guard, Operation, Outcome, Store, Stored } from '../../platform/stores/store.ts';
 import {
   decodeMark,
   decodeSnapshots,
@@ -30,7 +31,6 @@ import {
   readRecords,
 } from '../log/read-log.ts';
 import type { SeenRecord } from '../log/seen-record.ts';
-import type { Guard, Operation, Outcome, Store, Stored } from '../store.ts';
 import { LogCursor } from './log-cursor.ts';
 import { isTemporary } from './watched-store.ts';
 

@@ -7,17 +7,17 @@
  */
 import { type Clock, hasCode, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { SnapshotAhead } from '../../replica/snapshots/snapshot-ahead.ts';
-import { isDueByTime, slowReplayMs, slowTrialMs } from '../../state/replay-time.ts';
-import type { ReplicatedState } from '../../state/replicated-state.ts';
-import type { TakeOptions } from '../../state/snapshot-trials.ts';
-import { TimeSlices } from '../../state/time-slices.ts';
-import { chunksOf, type Keys } from '../format/keys.ts';
+import { chunksOf, type Keys } from '../../platform/stores/keys.ts';
+import { endOf, type Guard, type Operation, operationsMax } from '../../platform/stores/store.ts';
+import { SnapshotAhead } from '../../replication/replica/snapshots/snapshot-ahead.ts';
+import { isDueByTime, slowReplayMs, slowTrialMs } from '../../replication/state/replay-time.ts';
+import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
+import type { TakeOptions } from '../../replication/state/snapshot-trials.ts';
+import { TimeSlices } from '../../replication/state/time-slices.ts';
 import { chunkBytes, encodeJson, type Place, type SnapshotInfo } from '../format/values.ts';
 import { readChunks, writeChunks } from '../log/chunks.ts';
 import { anchorOf } from '../log/read-log.ts';
 import { listWriters } from '../log/trimmed-records.ts';
-import { endOf, type Guard, type Operation, operationsMax } from '../store.ts';
 import type { Marks } from './marks.ts';
 import type { Reached, RecordFeed } from './record-feed.ts';
 import type { SharedLog } from './shared-log.ts';

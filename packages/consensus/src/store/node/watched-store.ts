@@ -2,8 +2,16 @@
 import { type Clock, CodedError, hasCode } from '@quorate/core';
 import { Meter } from '../../client/meter.ts';
 import type { NodeMetrics } from '../../format/node-message.ts';
-import type { Keys } from '../format/keys.ts';
-import type { Guard, Operation, Outcome, ReadOptions, ScanOptions, Store, Stored } from '../store.ts';
+import type { Keys } from '../../platform/stores/keys.ts';
+import type {
+  Guard,
+  Operation,
+  Outcome,
+  ReadOptions,
+  ScanOptions,
+  Store,
+  Stored,
+} from '../../platform/stores/store.ts';
 import { QuotaGuard } from './quota-guard.ts';
 
 /** After this time a request is mentioned in the errors of calls whose deadline passes. */

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** The actors of release 0.3.0 move from the heap into pages while they serve. */
 import { afterEach, expect, test, vi } from 'vitest';
-import { Conversion } from '../../../../consensus/src/state/pages/conversion.ts';
+import { Conversion } from '../../../../consensus/src/replication/state/pages/conversion.ts';
 import { limitDisk } from '../../../../simulation/test/sql/site.ts';
 import { Site, tally } from './site.ts';
 

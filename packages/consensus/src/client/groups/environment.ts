@@ -1,0 +1,92 @@
+/** What the cluster gives a service. This is the only place that turns the way in which it runs into capabilities. */
+import { randomUUID } from 'node:crypto';
+import type { CodedError } from '@quorate/core';
+import { etcdCommandBytesMax } from '../../format/on-etcd.ts';
+import type { Capabilities } from './group-source.ts';
+import type { ActorSource, ServiceActors } from './service-actor.ts';
+
+export interface Environment extends Capabilities {
+  readonly leaseSlackMs: number;
+  /** Undefined on a node. */
+  readonly process?: OwnProcess;
+  /** The URL that this process has for a key of `stateMachines`. */
+  moduleOf?(key: string): string | undefined;
+  /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */
+  versionInForceOf?(name: string, options: { readonly signal: AbortSignal }): Promise<number | undefined>;
+  /** Queries a group of durable actors without `version`, and does not open it. Undefined if no such group has this name. */
+  queryActors?(name: string, query: unknown, options: { readonly signal: AbortSignal }): Promise<unknown>;
+  /** The version under which this process has opened a group, and which every further `openGroup` has to use. */
+  openedVersionOf?(name: string): number | undefined;
+  /** Whether members start and fail independently, so that a silent one may still run. Only then is the rest set. */
+  readonly hasRemoteMembers: boolean;
+  /** The members that run in this process, or in the owner of its shared directory. A client has none. */
+  readonly ownMembers?: readonly string[];
+  readonly hasClientSecret?: boolean;
+  /** Whether the own members have the option `clientsFile`, and so do the background work that such clients may not. */
+  readonly hasNamedClients?: boolean;
+  /** Aborted if this is a named client that may not write everything, or when it becomes one. The members enforce that. */
+  restriction?(): AbortSignal;
+  /** The error for all calls, for as long as the members reject this named client. */
+  revocation?(): CodedError | undefined;
+  /** What to do, while this process is only a client and reaches no member. */
+  isolationNote?(): string | undefined;
+  /** The longest one. */
+  readonly electionTimeoutMs?: number;
+  /** For each member that has ever answered, whether it ran this service actor. They are asked again unless one did. */
+  membersRunning?(actor: string): Promise<ReadonlyMap<string, boolean>>;
+}
+
+/** Lets a service finish its work on the nodes of this process before they stop. */
+export interface OwnProcess extends Pick<ActorSource, 'clock' | 'stopped'> {
+  /** Whether the data ends with this process. */
+  readonly isInMemory: boolean;
+  /** The nodes whose threads belong to this process. */
+  nodes(): readonly string[];
+  /** Whether other processes use those nodes too, as guests of a shared directory. */
+  hasSharedNodes(): boolean;
+  /** Undefined unless this process or one of its guests has spawned them. */
+  actorsOf<M, R>(name: string): ServiceActors<M, R> | undefined;
+  warn(message: string): void;
+}
+
+type Source = Pick<ActorSource, 'stopped' | 'environment' | 'isOnEtcd' | 'isNetworked' | 'leaseSlackMs'>;
+
+/** By the signal `stopped`, which may be all that a wrapper shares with its cluster. */
+const clusters = new WeakMap<AbortSignal, { cluster: Source; provided: Partial<Environment> }>();
+
+export function provideEnvironment(cluster: Source, more: Partial<Environment>): void {
+  clusters.set(cluster.stopped, {
+    cluster,
+    provided: { ...clusters.get(cluster.stopped)?.provided, ...more },
+  });
+}
+
+/** Completes what a source states with what its cluster provides, and with the defaults. */
+export function environmentOf(source: Source): Environment {
+  const { cluster = source, provided } = clusters.get(source.stopped) ?? {};
+  const { isOnEtcd = cluster.isOnEtcd === true, isNetworked = cluster.isNetworked } = source;
+  return {
+    hasDisks: !isOnEtcd,
+    hasPeers: !isOnEtcd,
+    sharesPaths: !isNetworked,
+    pausesLeases: isOnEtcd,
+    commandBytesMax: isOnEtcd ? etcdCommandBytesMax : Number.POSITIVE_INFINITY,
+    leaseSlackMs: source.leaseSlackMs ?? cluster.leaseSlackMs ?? 0,
+    hasRemoteMembers: provided?.ownMembers !== undefined,
+    nonce: randomUUID,
+    warn: () => undefined,
+    ...provided,
+    ...source.environment,
+  };
+}
+
+/** @deprecated Use {@link environmentOf}. */
+export function networkRoleOf(source: Source): Required<Environment> | undefined {
+  const environment = environmentOf(source);
+  return environment.hasRemoteMembers ? (environment as Required<Environment>) : undefined;
+}
+
+/** @deprecated Use {@link environmentOf}. */
+export function ownProcessOf(source: Source): OwnProcess | undefined {
+  return environmentOf(source).process;
+}

@@ -1,0 +1,30 @@
+/** A sender forgets a message once the receiver's group has it, so only the remover of that group can report the loss. */
+
+import { effectsVersion } from '../../format/effects-version.ts';
+import type { Client } from '../client.ts';
+import type { CallOptions } from '../waiting-call.ts';
+import type { AdminOperation } from './admin-operation.ts';
+
+/** A removal needs no quorum of the group, so it waits only briefly for the count. */
+const countMsMax = 1_000;
+
+/** Queries a group of actors without `version`, which this process need not have opened. */
+export function queryActors(client: Client, query: unknown, options: CallOptions): Promise<unknown> {
+  if (client.version === undefined) client.callUnder(effectsVersion);
+  return client.lastingSession().query(query, options);
+}
+
+/** The warning for the removal of a group of actors without `version`, or undefined if no message waits there. */
+export async function describeLostMessages(
+  name: string,
+  client: Client,
+  { clock, deadlineMs, signal }: AdminOperation,
+): Promise<string | undefined> {
+  const timeoutMs = Math.max(1, Math.min(countMsMax, Math.floor((deadlineMs - clock.nowMs()) / 4)));
+  const counts = await queryActors(client, ['counts'], { timeoutMs, signal }).catch(() => undefined);
+  const count: number | undefined = Object(counts).waitingMessages;
+  if (count === 0) return undefined;
+  const lost =
+    count === undefined ? 'any waiting messages, which could not be counted' : `${count} waiting message(s)`;
+  return `durable actors "${name}": removing the group deletes ${lost}. Actors that wait for a reply from it may never get one`;
+}

@@ -1,0 +1,168 @@
+/** The `Host` of an instance on a store: one node in a thread of this process, which follows the log of every group. */
+
+import type { CodedError, NodeId } from '@quorate/core';
+import { type CallOptions, unanswered } from '../../../client/waiting-call.ts';
+import { nodeActorName } from '../../../format/names.ts';
+import { localNodeName, notOnEtcd, operatedByEtcd } from '../../../format/on-etcd.ts';
+import { platformOf } from '../../../platform/platform.ts';
+import { lastingMemory } from '../../../platform/stores/lasting-value.ts';
+import { placeOf, type StoreOptions } from '../../../platform/stores/store-options.ts';
+import type { EngineArgument, EngineMessage, InstanceStatus } from '../../../store/format/messages.ts';
+import type { App } from '../../app/app.ts';
+import type { Change, Host } from '../../app/host.ts';
+import { ServiceMemories } from '../../app/service-memories.ts';
+import type { BackupSummary } from '../../maintenance/backup/manifest.ts';
+import type { BackupOptions } from '../../maintenance/backup/options.ts';
+import type { CheckedOptions } from '../../options/options.ts';
+import { askNode } from '../local/ask-node.ts';
+import type { NodeRestarts } from '../local/node-restarts.ts';
+import { type StartedThreads, startThreads, ThreadHost, type ThreadHostParts } from '../local/thread-host.ts';
+import { InstanceNode } from './instance-node.ts';
+import { backUpStore } from './store-backup.ts';
+
+let isTool = false;
+
+/** Declares that this process is an operator's tool and not a release of the app, so that its instances upgrade nothing. */
+export function runAsTool(): void {
+  isTool = true;
+}
+
+export class StoreHost extends ThreadHost implements Host {
+  readonly #storage: StoreOptions;
+  readonly #seen = { record: lastingMemory(), commit: lastingMemory() };
+  readonly nodes: InstanceNode;
+  protected readonly restarts: NodeRestarts;
+  /** Known once the first start has succeeded. */
+  #clusterId: string | undefined;
+
+  /** Starts the thread, which does nothing until {@link open}. */
+  static async start(app: App, options: CheckedOptions, storage: StoreOptions): Promise<StoreHost> {
+    const threads = await startThreads(app, [localNodeName], options.stopTimeoutMs);
+    return new StoreHost(threads, { app, options, emit: app.emit }, storage);
+  }
+
+  private constructor(threads: StartedThreads, parts: ThreadHostParts, storage: StoreOptions) {
+    super(threads, parts, new ServiceMemories(undefined));
+    const { system } = this;
+    this.#storage = storage;
+    this.nodes = new InstanceNode({ system, runtime: system.local, spawn: () => this.#spawnNode() });
+    this.restarts = this.newRestarts({ lifecycle: this.nodes });
+  }
+
+  get identity(): Host['identity'] {
+    const clusterId = this.#clusterId ?? '';
+    return {
+      clusterId,
+      groups: 1,
+      epoch: 1,
+      algorithm: placeOf(this.#storage).engine,
+      members: this.nodes.nodes,
+    };
+  }
+
+  get faults(): never {
+    throw notOnEtcd('faults', operatedByEtcd);
+  }
+
+  /** Resolves when group 0 has everything that the store holds of it. */
+  async open(): Promise<void> {
+    const { clients, connection } = this.parts.app;
+    const { startTimeoutMs: timeoutMs, signal } = this.parts.options;
+    const { name, endpoints } = placeOf(this.#storage);
+    const first = clients.of(0);
+    const line = `the state was not loaded from ${name} at ${endpoints.join(', ')} within ${timeoutMs} ms`;
+    this.#clusterId = await connection.named.operations.atOnce(
+      { timeoutMs, ...(signal && { signal }) },
+      (operation) =>
+        operation.wait(
+          () => this.#open().catch((error) => this.failStart(localNodeName, error)),
+          () => unanswered('ERR_NO_QUORUM', line, first.outages(), { endpoints }),
+        ),
+    );
+    this.releaseWarnings();
+  }
+
+  /** See `Cluster.instances`. */
+  instances(options: CallOptions): Promise<readonly InstanceStatus[]> {
+    const { clients, connection } = this.parts.app;
+    const message: EngineMessage = { type: 'list-instances' };
+    return connection.named.operations.atOnce(options, (operation) =>
+      operation.wait(
+        async () =>
+          (await askNode(
+            this.asking,
+            localNodeName,
+            message,
+            () => !operation.signal.aborted,
+          )) as InstanceStatus[],
+        () => unanswered('ERR_NO_QUORUM', 'the instances were not listed in time', clients.of(0).outages()),
+      ),
+    );
+  }
+
+  /** See `Cluster.backup`. */
+  backUp(folder: string, options: BackupOptions): Promise<BackupSummary> {
+    const { modules: stateMachines } = this;
+    const instance = { clusterId: this.identity.clusterId, stopped: this.stopped.signal };
+    return backUpStore(
+      {
+        storage: this.#storage,
+        stateMachine: this.parts.options.stateMachine?.href,
+        stateMachines,
+        instance,
+        platform: platformOf(this.parts.app.clock),
+      },
+      folder,
+      options,
+    );
+  }
+
+  async change({ type }: Change): Promise<number> {
+    throw notOnEtcd(type === 'replace' ? type : 'reconfigure', operatedByEtcd);
+  }
+
+  stop(error: CodedError): Promise<void> {
+    this.restarts.stop();
+    this.stopped.abort(error);
+    return this.system.stop();
+  }
+
+  /** @returns the id of the data */
+  async #open(): Promise<string> {
+    const { stateMachine, startTimeoutMs } = this.parts.options;
+    await this.nodes.open();
+    if (stateMachine !== undefined) await this.parts.app.modules.load(stateMachine.href, this.stopped.signal);
+    void this.parts.app.modules.loadOwn(this.stopped.signal);
+    const node = this.system.local.ref<EngineMessage, string>(`${localNodeName}/${nodeActorName}`);
+    // Longer than the deadline of the start, whose error says more.
+    return node.ask({ type: 'await-open' }, { timeoutMs: 2 * startTimeoutMs });
+  }
+
+  async #spawnNode(): Promise<void> {
+    const { stateMachine, tuning, startTimeoutMs, stopTimeoutMs, acceptReplayedState } = this.parts.options;
+    const argument: EngineArgument = {
+      storage: this.#storage,
+      place: placeOf(this.#storage),
+      seen: this.#seen,
+      clusterId: this.#clusterId,
+      stateMachine: stateMachine?.href,
+      isTool,
+      tuning,
+      acceptReplayedState: acceptReplayedState && this.#clusterId === undefined,
+      finishWithinMs: stopTimeoutMs / 2,
+      // Below the limit of the start, so that a module that does not load is reported as the cause.
+      loadWithinMs: 0.9 * startTimeoutMs,
+    };
+    const actor = new URL('../../../store/node/engine-actor.js', import.meta.url);
+    await this.spawnNode(localNodeName, actor, argument);
+    this.parts.app.clients.watch(localNodeName);
+  }
+
+  protected nodeEnded(node: NodeId, reason: string, cause: string): void {
+    this.nodes.noteEnd(cause);
+    // A thread that ends during the start fails the start.
+    if (this.#clusterId === undefined) this.stopped.abort(this.endedInStart(node));
+    else this.restarts.nodeDown(node, reason, { cause, isHeard: false });
+    this.parts.app.clients.nodeDown(node);
+  }
+}

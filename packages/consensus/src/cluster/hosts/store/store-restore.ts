@@ -1,0 +1,89 @@
+/** Makes the data of a new cluster in the store from a backup. */
+
+import type { Clock } from '@quorate/core';
+import type { FileSystem } from '@quorate/storage';
+import { timeoutMsOf } from '../../../client/waiting-call.ts';
+import { requireKnownLevel } from '../../../format/level.ts';
+import { engines, notOnEtcd } from '../../../format/on-etcd.ts';
+import { platformOf } from '../../../platform/platform.ts';
+import type { Store } from '../../../platform/stores/store.ts';
+import { checkStoreOptions, placeOf } from '../../../platform/stores/store-options.ts';
+import { fillPrefix } from '../../../store/move/fill-prefix.ts';
+import { type Content, checkedChunks, pathOf, verifyContent } from '../../app/content.ts';
+import { countFromOf } from '../../maintenance/backup/count-from.ts';
+import { contentsOf, type Manifest, readManifest, summaryOf } from '../../maintenance/backup/manifest.ts';
+import {
+  checkPath,
+  checkProgressListener,
+  type StoreRestoreOptions,
+} from '../../maintenance/backup/options.ts';
+import { type RestoreSummary, requireWanted } from '../../maintenance/backup/restore.ts';
+
+export interface StoreRestoreParts {
+  readonly store: Pick<Store, 'transact'>;
+  readonly prefix: string;
+  readonly clock: Clock;
+  readonly fileSystem: FileSystem;
+  /** Of the new cluster. */
+  readonly clusterId: string;
+}
+
+/** See `Cluster.restore`. */
+export async function restorePrefix(folder: string, options: StoreRestoreOptions): Promise<RestoreSummary> {
+  const source = checkPath('folder', folder);
+  timeoutMsOf(options, [...engines, 'countFrom', 'signal', 'onProgress']);
+  const storage = checkStoreOptions(options);
+  const { clock, fileSystem, openStore, randomUuid } = platformOf(options);
+  const store = await openStore(storage, { access: 'create' });
+  const transact: Store['transact'] = (guards, operations) => {
+    requireWanted(options.signal);
+    return store.transact(guards, operations);
+  };
+  const parts = { store: { transact }, prefix: placeOf(storage).prefix, clock, fileSystem };
+  return restoreToStore({ ...parts, clusterId: randomUuid() }, source, options).finally(() => store.close());
+}
+
+export async function restoreToStore(
+  parts: StoreRestoreParts,
+  folder: string,
+  options: Pick<StoreRestoreOptions, 'countFrom' | 'onProgress'>,
+): Promise<RestoreSummary> {
+  const { fileSystem, clock, clusterId } = parts;
+  const tell = checkProgressListener(options.onProgress);
+  const manifest = await readManifest(fileSystem, folder);
+  requireFitForStore(manifest);
+  const countFrom = countFromOf(manifest, clock.wallMs(), options.countFrom);
+  // A damaged backup should not leave an unfinished restore in the store.
+  for (const content of contentsOf(manifest)) await verifyContent(fileSystem, folder, content);
+  const totalBytes = manifest.groups.reduce(
+    (sum, { index, sizeBytes }) => sum + (index > 0 ? sizeBytes : 0),
+    0,
+  );
+  let bytes = 0;
+  async function* read(content: Content): AsyncGenerator<Uint8Array> {
+    for await (const chunk of checkedChunks(fileSystem, pathOf(folder, content), content)) {
+      yield chunk;
+      bytes += chunk.byteLength;
+      tell({ bytes, totalBytes });
+    }
+  }
+  const groups = manifest.groups.map((saved) => ({
+    ...saved,
+    snapshot: saved.index > 0 ? () => read(saved) : undefined,
+  }));
+  await fillPrefix({ ...parts, id: clusterId, countFrom }, groups);
+  return { clusterId, countFrom, backup: summaryOf(manifest) };
+}
+
+/** @throws CodedError ERR_OPTION_INVALID, ERR_FOREIGN_DATA */
+function requireFitForStore({ groups, files, memories }: Manifest): void {
+  for (const { epoch } of groups) requireKnownLevel(epoch.level);
+  const [actor] = [...files.map(({ path }) => path.split('/')[0]), ...memories.map(({ name }) => name)];
+  if (actor !== undefined) {
+    const reason = `this one has data of ${actor}, which is outside the log and would be lost`;
+    throw notOnEtcd('a backup with Files, AvailableKv or other data of service actors', reason);
+  }
+  const numbered = groups.filter(({ name }) => name === undefined).length;
+  if (numbered > 1)
+    throw notOnEtcd('a backup with numbered groups', `this one has ${numbered}; use named groups`);
+}

@@ -1,0 +1,217 @@
+/** The way of one store to its database: it connects, installs the schema, and lets no exchange pass over a loss. */
+import { CodedError, hasCode, type Timer } from '@quorate/core';
+import { LastingValue } from '../lasting-value.ts';
+import { endpointOf } from '../postgres-options.ts';
+import type { StoreUse } from '../store.ts';
+import { Connection, type ConnectionParts } from './connection.ts';
+import { type Change, eraOf, judge, type Seen } from './continuity.ts';
+import { encodeRequests, type Reading, type Request, type Result } from './exchange.ts';
+import { failureOf, postgresError } from './postgres-failure.ts';
+import { type Inspection, inspection, statementsFor } from './schema.ts';
+
+export interface DatabaseParts extends ConnectionParts, StoreUse {
+  /** A fresh random string on each call. */
+  readonly nonce: () => string;
+}
+
+export interface Exchange {
+  readonly writes: readonly Request[];
+  readonly reads: readonly Request[];
+  /** The puts after this revision are wanted. */
+  readonly since: number | null;
+  readonly presenceKey: string | undefined;
+}
+
+/** A new connection looks the host's name up again, and so leaves a primary that was replaced but still runs. */
+const renewEveryMs = 60_000;
+const renewAgainMs = 10_000;
+
+export class Database {
+  readonly endpoint: string;
+  readonly #parts: DatabaseParts;
+  readonly #statements: ReturnType<typeof statementsFor>;
+  readonly #seen: LastingValue<Seen>;
+  /** See {@link Seen}. */
+  #writer: string;
+  #connection: Connection | undefined;
+  #renewal: { readonly connection: Connection; isReady: boolean } | undefined;
+  #renewalTimer: Timer | undefined;
+  #hasWarnedOfRenewal = false;
+  #isPrepared = false;
+  #snapshot: 'wanted' | 'held' | undefined;
+  #end: CodedError | undefined;
+
+  constructor(parts: DatabaseParts) {
+    this.endpoint = endpointOf(parts.options.url);
+    this.#parts = parts;
+    this.#statements = statementsFor(parts.options.schema);
+    this.#seen = new LastingValue(parts.instance?.seen);
+    this.#writer = parts.nonce();
+  }
+
+  /** Whether the next exchange may go to another server than the last. */
+  get isBetweenConnections(): boolean {
+    return this.#connection === undefined || this.#connection.isBroken || this.#renewal?.isReady === true;
+  }
+
+  /** All later exchanges read one snapshot. */
+  freeze(): void {
+    this.#snapshot ??= 'wanted';
+  }
+
+  /** One at a time. The writes share a commit, and the reads follow it. @throws CodedError the errors of `Store` */
+  async exchange(exchange: Exchange): Promise<{ written: readonly Result[]; reading: Reading }> {
+    try {
+      if (this.#end !== undefined) throw this.#end;
+      const connection = this.#connect();
+      if (!this.#isPrepared) await this.#prepare(connection);
+      if (this.#snapshot === 'wanted') {
+        await connection.send(this.#statements.freeze);
+        this.#snapshot = 'held';
+      }
+      return await this.#send(connection, exchange);
+    } catch (cause) {
+      const error = failureOf(this.endpoint, cause);
+      this.#writer = this.#parts.nonce();
+      if (!hasCode(error, 'ERR_DISK_FULL')) this.#disconnect();
+      // The snapshot has ended with its transaction, so a backup has to start over.
+      if (this.#snapshot === 'held')
+        this.#end ??= new CodedError('ERR_COMPACTED', error.message, error.details);
+      throw this.#end ?? error;
+    }
+  }
+
+  close(): void {
+    this.#end = postgresError(this.endpoint, 'ERR_STOPPED', 'the client is closed');
+    this.#disconnect();
+  }
+
+  async #send(connection: Connection, { writes, reads, since, presenceKey }: Exchange) {
+    const { options, access, instance } = this.#parts;
+    const seen = this.#seen.get();
+    const values = [
+      options.prefix,
+      this.#writer,
+      seen && JSON.stringify(seen),
+      since,
+      encodeRequests(reads).items,
+    ];
+    const { items, bytes } = encodeRequests(writes);
+    for (let change: Change | undefined; ; ) {
+      const row = await (access === 'read'
+        ? connection.send(this.#statements.read, values)
+        : connection.send(this.#statements.exchange, [
+            ...values,
+            items,
+            bytes,
+            change && JSON.stringify(change),
+          ]));
+      const [facts, written, reading] = row.map((json) => json && JSON.parse(json));
+      if (facts === null) return { written: written ?? [], reading: this.#note(reading) };
+      const verdict = judge(facts, { seen, presenceKey, isInstance: instance !== undefined });
+      if (verdict === 'stop') throw this.#stopAtBreak();
+      if (verdict === 'wait')
+        throw new Error('another server has taken over, and the instances are checking its data');
+      change = verdict;
+    }
+  }
+
+  /** The commit is remembered before anyone learns of it. */
+  #note(reading: Reading): Reading {
+    const { revision, writer, breaks } = reading;
+    const seen = this.#seen.get();
+    const era = eraOf(breaks);
+    // A break can be recorded between the admission and the read.
+    if (seen !== undefined && era !== seen.era && this.#parts.access !== 'read') throw this.#stopAtBreak();
+    if (revision !== seen?.revision) this.#seen.set({ revision, writer, era });
+    return reading;
+  }
+
+  #stopAtBreak(): CodedError {
+    const what =
+      'acknowledged writes were lost in a fail-over or a restore, or may have been. Start this process again: it ' +
+      'continues with what remains, and with higher fencing tokens';
+    this.#end ??= postgresError(this.endpoint, 'ERR_STATE_DIVERGED', what);
+    return this.#end;
+  }
+
+  async #prepare(connection: Connection): Promise<void> {
+    const { options, access, instance } = this.#parts;
+    const [json] = await connection.send(inspection, [options.schema]);
+    const found: Inspection = JSON.parse(json ?? '');
+    const failure = (code: string, message: string): Error => Object.assign(new Error(message), { code });
+    if (found.isReplica) throw failure('25006', 'the server is read-only');
+    if (found.isRenamed)
+      throw postgresError(
+        this.endpoint,
+        'ERR_NOT_ALLOWED',
+        `the schema ${options.schema} was renamed; give it its old name again, and move its data by a backup`,
+      );
+    if (found.isInstalled && found.lacksRights && access !== 'read')
+      throw failure('42501', `permission denied for the tables in schema ${options.schema}`);
+    if (!found.isInstalled && access !== 'create')
+      throw postgresError(
+        this.endpoint,
+        'ERR_NOT_FOUND',
+        `the schema ${options.schema} has no data of Quorate`,
+      );
+    // After a restart of the thread, a missing schema may be one that is being restored.
+    const isFirst = this.#seen.get() === undefined;
+    if (!found.isInstalled && isFirst) await connection.send(this.#statements.install);
+    this.#isPrepared = true;
+    if (!isFirst) return;
+    const at = `PostgreSQL at ${this.endpoint}`;
+    if (!found.syncs)
+      instance?.warn(`${at} runs with fsync = off, so a crash of its machine can lose acknowledged writes`);
+    if (found.hasOnlyAsynchronousStandbys)
+      instance?.warn(
+        `${at} has only asynchronous standbys, so a fail-over can lose acknowledged writes: set synchronous_standby_names`,
+      );
+  }
+
+  #connect(): Connection {
+    if (this.#connection !== undefined && !this.isBetweenConnections) return this.#connection;
+    if (this.#snapshot === 'held') throw new Error('the connection has ended');
+    const renewed = this.#renewal?.isReady === true ? this.#renewal.connection : undefined;
+    if (renewed !== undefined) this.#renewal = undefined;
+    this.#disconnect();
+    this.#connection = renewed ?? new Connection(this.#parts);
+    if (this.#parts.instance !== undefined) this.#renewAfter(renewEveryMs);
+    return this.#connection;
+  }
+
+  /** The old connection serves until the new one works, so a changed password or a full server causes no outage. */
+  #renewAfter(delayMs: number): void {
+    const timer = this.#parts.clock.after(delayMs, async () => {
+      try {
+        const renewal = { connection: new Connection(this.#parts), isReady: false };
+        this.#renewal = renewal;
+        await renewal.connection.send(inspection, [this.#parts.options.schema]);
+        renewal.isReady = true;
+        this.#hasWarnedOfRenewal = false;
+      } catch (error) {
+        if (this.#renewalTimer !== timer) return;
+        this.#dropRenewal();
+        this.#renewAfter(renewAgainMs);
+        const { message } = failureOf(this.endpoint, error);
+        if (!this.#hasWarnedOfRenewal)
+          this.#parts.instance?.warn(`a new connection has failed, so the old one stays in use: ${message}`);
+        this.#hasWarnedOfRenewal = true;
+      }
+    });
+    this.#renewalTimer = timer;
+  }
+
+  #dropRenewal(): void {
+    this.#renewalTimer?.cancel();
+    this.#renewal?.connection.close();
+    this.#renewalTimer = undefined;
+    this.#renewal = undefined;
+  }
+
+  #disconnect(): void {
+    this.#dropRenewal();
+    this.#connection?.close();
+    this.#connection = undefined;
+  }
+}

@@ -1,0 +1,64 @@
+/** What lets Quorate's own state machines be saved and upgraded without a second copy of their state, and survive a full memory. */
+import type { ActorTotals } from '../../format/node-message.ts';
+import type { EffectUser } from './effects.ts';
+
+/**
+ * The property under which a state machine has its `BuiltIn`. It is a symbol, because it is not offered to apps. On a
+ * definition, it says that `migrate` takes the level as its second argument.
+ */
+export const builtInKey: unique symbol = Symbol.for('quorate.built-in');
+
+/**
+ * The property under which a state machine has a function that throws for a malformed command. Only the proposer calls it,
+ * because `apply` has to treat the commands in old logs as it always did.
+ */
+export const checkCommandKey: unique symbol = Symbol.for('quorate.check-command');
+
+/**
+ * The property under which a state machine has a function that recognizes the quick commands that keep a lease alive. A
+ * busy leader still admits them. It gets only commands that are well formed.
+ */
+export const renewsLeaseKey: unique symbol = Symbol.for('quorate.renews-lease');
+
+/**
+ * The property under which a definition of durable actors has a function that recognizes the call of a method. A client
+ * with restricted rights may propose nothing else there.
+ */
+export const plainCallKey: unique symbol = Symbol.for('quorate.plain-call');
+
+/** Limits what a state keeps without being asked to, such as changes for watches, while etcd is short of space. */
+export interface HistoryBudget {
+  /** A larger history is trimmed to half of this, so that trims are rare. */
+  readonly bytesMax: number;
+  /** Whether it also applies to the results of completed jobs, whose loss an app notices more. */
+  readonly includesResults: boolean;
+}
+
+export interface BuiltIn<State = unknown> {
+  /** Whether snapshots and migrations go unverified at run time. Tests and the simulation verify them. */
+  readonly skipsTrials: boolean;
+  /** Only if the versions are Quorate's and not an app's: that of the last release whose guests do not tell theirs. */
+  readonly untoldVersion?: number;
+  readonly effects?: EffectUser;
+  /** Only for durable actors. Every survey of the group calls it, so it has to be cheap. */
+  actorTotals?(): ActorTotals;
+  /** For the health: the work that this replica cannot do as a proposer. It continues a sentence about the node. */
+  problem?(): string | undefined;
+  /** Called before each entry, with the level under which it is applied. */
+  followLevel?(level: number): void;
+  state(): State;
+  /** About how much data was deleted or replaced since the state was created or restored. */
+  removedBytes?(): number;
+  /** The functions of the app that every replica runs: the methods and timers of actors with a version. */
+  readonly handlers?: readonly unknown[];
+  /** See `AppCode`. */
+  lastRun?(): readonly string[];
+  /** Takes over the state of an earlier version, whose machine must not be used afterwards. */
+  adopt(state: State): void;
+  /** Whether a command adds data that is still accepted while the memory is full, until the reserve is used up too. */
+  usesReserve?(command: unknown): boolean;
+  /** A command that frees memory without deleting data, if there is enough to free. */
+  reliefCommand?(): unknown;
+  /** The commands that bring the histories closer to the budget. Several instances may propose the same ones. */
+  trimCommands?(budget: HistoryBudget): readonly unknown[];
+}

@@ -1,0 +1,511 @@
+/**
+ * The instance of the app's state machine that a `ReplicatedState` runs: its version, its replacement by a migration or a
+ * snapshot, and what it throws.
+ */
+
+import { CodedError } from '@quorate/core';
+import { newestEffectsVersion } from '../../format/effects-version.ts';
+import type { ActorTotals } from '../../format/node-message.ts';
+import { CommandRun, shortMessageOf } from '../../format/outcomes.ts';
+import type { BatchHeader } from '../../format/payload.ts';
+import { lostGroupMessage } from '../../format/recognized-texts.ts';
+import type {
+  ApplyContext,
+  Digest,
+  StateMachine,
+  StateMachineDefinition,
+  WakeContext,
+} from '../state-machine.ts';
+import { type AppCode, appCodeOf } from './app-code.ts';
+import { createMachine, digestOf, type ThrowListener, thrownBy } from './app-machine.ts';
+import { type BuiltIn, builtInKey, checkCommandKey, type HistoryBudget, renewsLeaseKey } from './built-in.ts';
+import { canRun, chainOf, definitionOf } from './machine-versions.ts';
+import { type Migration, migrated } from './migration.ts';
+import { noMachine } from './no-machine.ts';
+import { type Paged, type PagedHome, pagedKey, requireSchema } from './paged.ts';
+import { Conversion } from './pages/conversion.ts';
+import { type Batch, PausedBatch } from './pages/paused-batch.ts';
+import type { QueryCheck } from './query-check.ts';
+import { SnapshotGuard, unguarded, withGuard } from './snapshot-guard.ts';
+import { readBy, type StateSnapshot, takeSnapshotOf } from './state-bytes.ts';
+import type { SliceClock } from './time-slices.ts';
+import { type Turns, unlimitedTurns } from './turns.ts';
+import { type WallTimeUser, wallTimeKey } from './wall-time.ts';
+
+type Machine = StateMachine<unknown, unknown, unknown, unknown> & {
+  readonly [wallTimeKey]?: WallTimeUser;
+  readonly [builtInKey]?: BuiltIn;
+  readonly [pagedKey]?: Paged;
+  readonly [checkCommandKey]?: (command: unknown) => void;
+  readonly [renewsLeaseKey]?: (command: unknown) => boolean;
+};
+
+/** The definition to create first. If the module lacks `version`, the newest stands in until a snapshot is restored. */
+export function firstDefinitionOf(newest: StateMachineDefinition, version: number): StateMachineDefinition {
+  return canRun(newest, version) ? definitionOf(newest, version) : newest;
+}
+
+export class RunningMachine {
+  readonly #definition: StateMachineDefinition;
+  readonly #group: number;
+  #machine: Machine;
+  #version: number;
+  #migratesTo: number | undefined;
+  #hasMigrated = false;
+  #isRestoring = false;
+  /** Counts everything that may have changed the machine. */
+  #changes = 0;
+  #code: { readonly version: number; readonly code: AppCode | undefined } | undefined;
+  /** How often `wake` was called. */
+  wakes = 0;
+  /** What the last `wake` has thrown. */
+  #wakeError: string | undefined;
+  #onThrow: ThrowListener | undefined;
+  queryCheck: QueryCheck | undefined;
+  readonly #guard = new SnapshotGuard({ remembersRecent: true });
+  /** `apply` has returned a promise. The code behind it may still change the state, even after a restore. */
+  #hasGivenPromise = false;
+  /** See `ReplicatedState.markLost`. */
+  isLost = false;
+  readonly #home: PagedHome = {};
+  turns: Turns = unlimitedTurns;
+  #conversion: Conversion<Machine> | undefined;
+
+  /** @param definition what the module exports */
+  constructor(definition: StateMachineDefinition, version: number, group: number) {
+    this.#definition = definition;
+    this.#group = group;
+    this.#machine = createMachine(firstDefinitionOf(definition, version), group);
+    this.#version = version;
+  }
+
+  get version(): number {
+    return this.#version;
+  }
+
+  /** The later version that a STOP has named, until the machine has been migrated to it. */
+  get migratesTo(): number | undefined {
+    return this.#migratesTo;
+  }
+
+  get versionInForce(): number {
+    return this.#migratesTo ?? this.#version;
+  }
+
+  get hasMigrated(): boolean {
+    return this.#hasMigrated;
+  }
+
+  /** Undefined if entries run no code of the app, and for SQL. */
+  get appCode(): AppCode | undefined {
+    if (this.#code?.version !== this.#version)
+      this.#code = { version: this.#version, code: this.#readCode() };
+    return this.#code.code;
+  }
+
+  #readCode(): AppCode | undefined {
+    const { [builtInKey]: builtIn, apply, wake } = this.#machine;
+    const lastRun = () => this.#machine[builtInKey]?.lastRun?.() ?? [];
+    if (builtIn !== undefined) return builtIn.handlers && appCodeOf(builtIn.handlers, lastRun);
+    if (this.#version === noMachine.version || this.paged !== undefined) return undefined;
+    const { create } = firstDefinitionOf(this.#definition, this.#version);
+    return appCodeOf([create, this.#machine.constructor, apply, wake]);
+  }
+
+  get hasDigest(): boolean {
+    return this.#machine.digest !== undefined;
+  }
+
+  get digest(): Digest | null {
+    return digestOf(this.#machine);
+  }
+
+  get wallTime(): WallTimeUser | undefined {
+    return this.#machine[wallTimeKey];
+  }
+
+  /** Undefined unless the state consists of pages. */
+  get paged(): Paged | undefined {
+    return this.#machine[pagedKey];
+  }
+
+  get isSql(): boolean {
+    return this.paged !== undefined && this.#machine[builtInKey] === undefined;
+  }
+
+  /** Also holds for the machines that replace this one. */
+  settle(home: PagedHome = {}): void {
+    Object.assign(this.#home, home);
+    const { turns = unlimitedTurns, appTurns = unlimitedTurns } = this.#home;
+    if (this.isSql) this.turns = turns;
+    else if (this.#version === noMachine.version) this.turns = unlimitedTurns;
+    else this.turns = this.#isOfApp || this.#machine[builtInKey]?.handlers ? appTurns : unlimitedTurns;
+    if (this.paged === undefined) return;
+    this.paged.home = this.#home;
+    if (this.#home.folder !== undefined) this.#home.folder.isUsed = true;
+  }
+
+  /** The app may have caught the error, so this is called before any result is hashed, sent or saved. */
+  requireNoFault(): void {
+    const fault = this.paged?.fault;
+    if (fault !== undefined) throw fault;
+  }
+
+  /** No code of the app saves or restores pages, so they need no trial either. */
+  get skipsTrials(): boolean {
+    return this.paged !== undefined || this.#machine[builtInKey]?.skipsTrials === true;
+  }
+
+  get effects(): BuiltIn['effects'] {
+    return this.isLost ? undefined : this.#machine[builtInKey]?.effects;
+  }
+
+  get untoldVersion(): number | undefined {
+    return this.#machine[builtInKey]?.untoldVersion;
+  }
+
+  get hasLeaseTime(): boolean {
+    return typeof this.#machine.wakeAtMs === 'function';
+  }
+
+  /**
+   * The error to report once `apply` has returned a promise, which cannot be detected before it is called. The code behind
+   * a promise runs at a different moment on each replica, so from then on commands, snapshots and queries are rejected.
+   */
+  get refusal(): CodedError | undefined {
+    if (!this.#hasGivenPromise) return undefined;
+    return new CodedError(
+      'ERR_MODULE_INVALID',
+      'apply() of the state machine returned a promise: it must return its result synchronously. Commands are rejected until it is fixed',
+      { method: 'apply' },
+    );
+  }
+
+  listenToThrows(listener: ThrowListener): void {
+    this.#onThrow = listener;
+  }
+
+  /** Runs the app's code that changes the state. */
+  #changing<T>(change: () => T): T {
+    return withGuard(this.#guard, () =>
+      this.queryCheck === undefined ? change() : this.queryCheck.timed(change),
+    );
+  }
+
+  /** Whether the app's own code holds and restores the state. */
+  get #isOfApp(): boolean {
+    return this.#machine[builtInKey] === undefined && this.#machine[pagedKey] === undefined;
+  }
+
+  /** Invalidates the snapshots and migrations that are still reading the machine. */
+  noteChange(): void {
+    this.#changes += 1;
+  }
+
+  beginEntry(level: number): void {
+    this.#changes += 1;
+    this.#machine[builtInKey]?.followLevel?.(level);
+    const paged = this.#machine[pagedKey];
+    if (paged === undefined) return;
+    if (!this.isLost) this.requireSchema();
+    paged.followLevel?.(level, this.#group);
+  }
+
+  requireSchema(): void {
+    requireSchema(this.#machine);
+  }
+
+  /** A batch can pause if its commands run code of the app. Quorate's own commands are short. */
+  beginBatch(header: BatchHeader, commands: readonly unknown[]): Batch {
+    const paged = this.#machine[pagedKey];
+    if (paged?.beginBatch !== undefined) {
+      paged.beginBatch();
+      return new PausedBatch(header, commands);
+    }
+    const run = new CommandRun(commands);
+    const builtIn = this.#machine[builtInKey];
+    if (builtIn !== undefined)
+      return {
+        header,
+        resume: (apply, isOver, level) => run.resume(apply, builtIn.handlers && isOver, level),
+      };
+    return {
+      header,
+      resume: (apply, isOver, level) => this.#changing(() => run.resume(apply, isOver, level)),
+    };
+  }
+
+  apply(command: unknown, context: ApplyContext): unknown {
+    if (this.isLost) throw new Error(lostGroupMessage);
+    try {
+      const result = this.#machine.apply(command, context);
+      if (result instanceof Promise) this.#hasGivenPromise = true;
+      return result;
+    } catch (error) {
+      this.#tellOfThrow('apply', error);
+      throw error;
+    }
+  }
+
+  query(query: unknown): unknown {
+    if (this.isLost) throw new Error(lostGroupMessage);
+    if (this.#hasGivenPromise) throw this.refusal;
+    const check = this.queryCheck;
+    try {
+      return check === undefined ? this.#machine.query(query) : check.query(this.#machine, query);
+    } catch (error) {
+      this.#tellOfThrow('query', error);
+      throw error;
+    }
+  }
+
+  /** See `checkCommandKey`. */
+  get checkCommand(): ((command: unknown) => void) | undefined {
+    return this.#machine[checkCommandKey];
+  }
+
+  /** See `renewsLeaseKey`. */
+  get renewsLease(): ((command: unknown) => boolean) | undefined {
+    return this.#machine[renewsLeaseKey];
+  }
+
+  get hasMemoryGuard(): boolean {
+    return typeof this.#machine.addsData === 'function';
+  }
+
+  /** See `BuiltIn`. */
+  reliefCommand(): unknown {
+    return this.#machine[builtInKey]?.reliefCommand?.();
+  }
+
+  get removedBytes(): number {
+    return this.#machine[builtInKey]?.removedBytes?.() ?? 0;
+  }
+
+  /** See `BuiltIn`. */
+  get problem(): string | undefined {
+    return this.#machine[builtInKey]?.problem?.();
+  }
+
+  get builtInState(): unknown {
+    return this.#machine[builtInKey]?.state();
+  }
+
+  actorTotals(): ActorTotals | undefined {
+    return this.#machine[builtInKey]?.actorTotals?.();
+  }
+
+  /** See `BuiltIn`. */
+  trimCommands(budget: HistoryBudget): readonly unknown[] {
+    return this.#machine[builtInKey]?.trimCommands?.(budget) ?? [];
+  }
+
+  /** @param hasReserve see `BuiltIn.usesReserve` */
+  addsData(command: unknown, hasReserve: boolean): boolean {
+    try {
+      if (!hasReserve && this.#machine[builtInKey]?.usesReserve?.(command) === true) return true;
+      return Boolean(this.#machine.addsData?.(command));
+    } catch (error) {
+      this.#tellOfThrow('addsData', error);
+      return true;
+    }
+  }
+
+  /** Like `query`, but ignores `refusal` and does not report a throw. */
+  ask(query: unknown): unknown {
+    return this.#machine.query(query);
+  }
+
+  /** The lease time at which the machine wants to be woken; infinite for never. */
+  wakeAtMs(): number {
+    try {
+      const atMs = this.#machine.wakeAtMs?.() ?? Number.POSITIVE_INFINITY;
+      if (typeof atMs === 'number' && !Number.isNaN(atMs)) return atMs;
+      throw new TypeError(`it returned ${String(atMs)}; allowed: a number, or undefined`);
+    } catch (error) {
+      this.#tellOfThrow('wakeAtMs', error);
+      return Number.POSITIVE_INFINITY;
+    }
+  }
+
+  wake(context: WakeContext, timeMs: number): void {
+    this.#wakeError = undefined;
+    this.paged?.advanceTo?.(timeMs);
+    this.wakes += 1;
+    try {
+      const wake = () => this.#machine.wake?.(context);
+      if (this.#isOfApp) this.#changing(wake);
+      else withGuard(unguarded, wake);
+    } catch (error) {
+      this.#wakeError = shortMessageOf(error);
+      this.tellOfFailedWake(error);
+    }
+  }
+
+  /** Why a deadline is overdue, if `wake` fails. */
+  wakeFailure(leaseTimeMs: number): string | undefined {
+    if (this.paged?.isWakePaused) return this.#wakeError ?? 'the next attempt will show why';
+    return this.#wakeError !== undefined && this.wakeAtMs() <= leaseTimeMs ? this.#wakeError : undefined;
+  }
+
+  readonly tellOfFailedWake = (error: unknown): void => this.#tellOfThrow('wake', error);
+
+  /** @throws CodedError ERR_MODULE_INVALID */
+  countFrom(floor: number): void {
+    try {
+      this.#machine.countFrom?.(floor);
+    } catch (error) {
+      throw thrownBy('countFrom', error);
+    }
+  }
+
+  /** @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID */
+  snapshot(level: number): StateSnapshot {
+    const { refusal } = this;
+    if (refusal !== undefined) throw refusal;
+    return takeSnapshotOf(this.#machine, this.#watchChanges(), level, this.#guard);
+  }
+
+  /** Replaces the machine with a blank one, into which a snapshot of `version` can be restored. */
+  recreate(version: number): void {
+    this.#abandonConversion();
+    void this.paged?.pages.close();
+    this.#machine = createMachine(definitionOf(this.#definition, version), this.#group);
+    this.#version = version;
+    this.settle();
+  }
+
+  /** @throws CodedError ERR_MODULE_INVALID */
+  async restoreValue(saved: unknown): Promise<void> {
+    this.#renew();
+    try {
+      await this.#machine.restore(saved);
+    } catch (error) {
+      throw thrownBy('restore', error);
+    }
+  }
+
+  /** @throws CodedError ERR_MODULE_INVALID, or the reason why the chunks could not be read */
+  async restoreBytes(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    this.#renew();
+    this.#isRestoring = true;
+    try {
+      await readBy((bytes) => this.#machine.restore(bytes), chunks);
+    } catch (error) {
+      throw thrownBy('restore', error);
+    } finally {
+      this.#isRestoring = false;
+    }
+  }
+
+  /** An app's `restore` gets a new instance, as in its trial, so it cannot keep anything of the state that it replaces. */
+  #renew(): void {
+    this.#abandonConversion();
+    if (this.#isOfApp) this.recreate(this.#version);
+  }
+
+  /** Records the version that an epoch names. A later one than the current version requires a migration. */
+  requireVersion(version = this.#version): void {
+    this.#migratesTo = version > this.#version ? version : undefined;
+  }
+
+  /**
+   * @returns a migrated copy for `adopt`; this machine is not changed
+   * @throws CodedError ERR_MODULE_INVALID, ERR_FOREIGN_DATA
+   */
+  migrated(migration: Pick<Migration, 'to' | 'countFrom' | 'level' | 'clock' | 'remedy'>): Promise<Machine> {
+    return migrated(this.#machine, {
+      ...migration,
+      definition: this.#definition,
+      group: this.#group,
+      from: this.#version,
+      isUnchanged: this.#watchChanges(),
+    });
+  }
+
+  /** The versions after the present one, up to `to`. @throws CodedError ERR_FOREIGN_DATA */
+  stepsTo(to: number): StateMachineDefinition[] {
+    return chainOf(definitionOf(this.#definition, to)).filter(({ version }) => version > this.#version);
+  }
+
+  /** Whether any version on the way to `to` has a `migrate`. */
+  convertsUpTo(to: number): boolean {
+    return chainOf(this.#definition).some(
+      ({ version, migrate }) => version > this.#version && version <= to && migrate !== undefined,
+    );
+  }
+
+  /** Defined if the upgrade to `version` moves durable actors from the heap into pages, and runs no code of the app. */
+  conversionTo(version: number): Conversion<Machine> | undefined {
+    const present = this.#machine[builtInKey];
+    if (version !== newestEffectsVersion || version <= this.#version) return undefined;
+    if (present?.actorTotals === undefined || this.convertsUpTo(version)) return undefined;
+    const create = (): Machine => createMachine(definitionOf(this.#definition, version));
+    this.#conversion ??= new Conversion(create, present.state(), this.#home);
+    return this.#conversion;
+  }
+
+  /** Prepares the upgrade to `version`. @returns why this replica is not ready for it */
+  prepareFor(version: number, clock: SliceClock): string | undefined {
+    // A conversion that began now would copy the state that is being replaced.
+    if (this.#isRestoring) return version === newestEffectsVersion ? 'is restoring a snapshot' : undefined;
+    return this.conversionTo(version)?.obstacle(clock);
+  }
+
+  /** See `Conversion.isReady`. */
+  get hasConvertedCopy(): boolean {
+    return this.#conversion?.isReady === true;
+  }
+
+  /** See `Conversion.problem`. */
+  get conversionProblem(): string | undefined {
+    return this.#conversion?.problem;
+  }
+
+  /** The replica has stopped. The state can still be saved. */
+  release(): void {
+    this.#conversion?.abandon();
+    if (this.isSql) this.paged?.pages.onRelease?.();
+    else this.paged?.pages.cached.leave();
+  }
+
+  #abandonConversion(): void {
+    this.#conversion?.abandon();
+    this.#conversion = undefined;
+  }
+
+  /** @returns a machine for `adopt` that has taken over the state; undefined if the state has to be migrated */
+  raisedInPlace(version: number): Machine | undefined {
+    const present = this.#machine[builtInKey];
+    if (present === undefined || this.convertsUpTo(version)) return undefined;
+    const next: Machine = createMachine(definitionOf(this.#definition, version));
+    if (next[builtInKey] === undefined) return undefined;
+    next[builtInKey].adopt(present.state());
+    return next;
+  }
+
+  /** Continues with the result of a migration to `version`. */
+  adopt(machine: Machine, version: number): void {
+    this.#abandonConversion();
+    this.#machine = machine;
+    this.#version = version;
+    this.settle();
+    this.#migratesTo = undefined;
+    this.#hasMigrated = true;
+    this.noteChange();
+  }
+
+  /** @returns a function that tells whether the machine is unchanged since this call */
+  #watchChanges(): () => boolean {
+    const changes = this.#changes;
+    return () => this.#changes === changes;
+  }
+
+  #tellOfThrow(...[method, error]: Parameters<ThrowListener>): void {
+    try {
+      this.#onThrow?.(method, error);
+    } catch {
+      // An error in the listener must not change the outcome, which has to be the same on all replicas.
+    }
+  }
+}
