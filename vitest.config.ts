@@ -65,7 +65,7 @@ const isolatedFiles = filesWhere((text) =>
 );
 
 const waitingFiles = [
-  'packages/consensus/test/addresses/*.threads.test.ts',
+  'packages/consensus/test/cluster/addresses/*.threads.test.ts',
   'packages/services/test/addresses/*.threads.test.ts',
   'packages/services/test/processes/counting*.threads.test.ts',
 ];

@@ -5,7 +5,7 @@
  */
 
 const ofBothProtocols = [
-  'consensus/test/{conformance/conformance,conformance/claims,late-messages,leadership/spare-followers}.test.ts',
+  'consensus/test/protocols/{conformance/conformance,conformance/claims,late-messages,leadership/spare-followers}.test.ts',
 ];
 /** Of the conformance suite, only the cases that are named here run. */
 const slowCasesOfBoth = [
@@ -28,7 +28,7 @@ const slowCasesOfMultiPaxos = [
 export const scopes = {
   sessions: {
     mutate: ['consensus/src/replication/state/session-table.ts'],
-    tests: ['consensus/test/state/{session-*,replicated-state}.test.ts'],
+    tests: ['consensus/test/replication/state/{session-*,replicated-state}.test.ts'],
   },
   core: {
     mutate: ['core/src/actor/{actor-cell,supervision}.ts'],
@@ -41,7 +41,7 @@ export const scopes = {
       'consensus/src/protocols/raft/{candidate,voter,election-restriction,role-change,step,replication,peer-down-notices}.ts',
       'consensus/src/protocols/raft/{follower,durability,snapshot-boundary,leader,progress,commit-rule,read-index,leadership-transfer}.ts',
     ],
-    tests: ['consensus/test/raft/!(chaos|encoding).test.ts', ...ofBothProtocols],
+    tests: ['consensus/test/protocols/raft/!(chaos|encoding).test.ts', ...ofBothProtocols],
     except: [
       ...slowCasesOfBoth,
       'Multi-Paxos conforms',
@@ -59,7 +59,7 @@ export const scopes = {
       'consensus/src/protocols/multi-paxos/{leader,following,learner,chosen-rule,reads,read-index,round-confirmation,stability,leadership-transfer}.ts',
     ],
     tests: [
-      'consensus/test/multi-paxos/!(chaos|paper-moderately|failed-ballots|message-codec).test.ts',
+      'consensus/test/protocols/multi-paxos/!(chaos|paper-moderately|failed-ballots|message-codec).test.ts',
       ...ofBothProtocols,
     ],
     except: [...slowCasesOfBoth, 'Raft conforms', ...slowCasesOfMultiPaxos],
@@ -70,8 +70,8 @@ export const scopes = {
       'consensus/src/protocols/raft/hard-state.ts',
     ],
     tests: [
-      'consensus/test/multi-paxos/{rules,ballot-hazards,leader-lease,quiescence,scenarios,stale-evidence}.test.ts',
-      'consensus/test/raft/encoding.test.ts',
+      'consensus/test/protocols/multi-paxos/{rules,ballot-hazards,leader-lease,quiescence,scenarios,stale-evidence}.test.ts',
+      'consensus/test/protocols/raft/encoding.test.ts',
     ],
     except: ['encoding.test.ts > messages', ...slowCasesOfMultiPaxos],
   },
@@ -82,8 +82,8 @@ export const scopes = {
       'consensus/src/replication/replica/reads.ts',
     ],
     tests: [
-      'consensus/test/{leadership,raft,multi-paxos,replica}/*{lease,read}*.test.ts',
-      'consensus/test/quorum/*.test.ts',
+      'consensus/test/*/{leadership,raft,multi-paxos,replica}/*{lease,read}*.test.ts',
+      'consensus/test/protocols/quorum/*.test.ts',
     ],
     except: ['beyond the bound'],
   },

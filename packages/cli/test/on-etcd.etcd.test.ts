@@ -5,7 +5,7 @@ import { Cluster } from '@quorate/consensus';
 import { Kv } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { ledgerUrl, machineUrl } from '../../consensus/test/cluster/running-cluster.ts';
-import { patient, RealEtcd } from '../../consensus/test/etcd/real-etcd.ts';
+import { patient, RealEtcd } from '../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { Folder } from './command.ts';
 
 test('a data command with a newer state machine does not upgrade the data', async () => {

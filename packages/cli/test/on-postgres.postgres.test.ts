@@ -3,7 +3,11 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Kv } from '@quorate/services';
 import { expect, test, vi } from 'vitest';
-import { password, patient, RealPostgres } from '../../consensus/test/postgres/real-postgres.ts';
+import {
+  password,
+  patient,
+  RealPostgres,
+} from '../../consensus/test/platform/stores/postgres/real-postgres.ts';
 import { Folder } from './command.ts';
 
 test('schema, restore, status, inspect, serve, the console, keys and backup work from one file', async () => {

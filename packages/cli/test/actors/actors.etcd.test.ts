@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
+import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { Folder } from '../command.ts';
 import { actorsCommand, expectAda, expectUnblocked, fillShop, shop } from './shop.ts';
 

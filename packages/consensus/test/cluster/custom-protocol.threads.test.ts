@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { Site } from '../addresses/site.ts';
+import { Site } from './addresses/site.ts';
 import { eventually, leaderOf, ledgerUrl, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const patient = { timeoutMs: 60_000 };

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { Cluster, inspectDirectory } from '@quorate/consensus';
 import { Database } from '@quorate/consensus/sql';
 import { expect, onTestFinished, test } from 'vitest';
-import { patient, Site, until } from '../addresses/site.ts';
+import { patient, Site, until } from '../cluster/addresses/site.ts';
 
 const long = { timeout: 400_000 };
 

@@ -9,7 +9,7 @@ import { SqlTurns } from '../../src/replication/replica/pages/sql-turns.ts';
 import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
 import type { StateMachineDefinition } from '../../src/replication/state-machine.ts';
 import machine from '../../src/sql/database-machine.ts';
-import { firstEpoch } from '../replica/first-epoch.ts';
+import { firstEpoch } from '../replication/replica/first-epoch.ts';
 
 const headerOf = (session: number) => ({ session, batch: 1, acknowledgedBelow: 1 });
 const entriesOf = (...batches: string[][]): Entry[] =>

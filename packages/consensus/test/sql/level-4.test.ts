@@ -9,7 +9,7 @@ import type { Entry, Reign } from '../../src/protocols/protocol.ts';
 import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
 import type { StateMachineDefinition } from '../../src/replication/state-machine.ts';
 import { defineSqlMachine, type Sql } from '../../src/sql/index.ts';
-import { firstEpoch } from '../replica/first-epoch.ts';
+import { firstEpoch } from '../replication/replica/first-epoch.ts';
 import { withLongMergeDue } from './long-merge.ts';
 import { replicaWith, withRows } from './replica.ts';
 

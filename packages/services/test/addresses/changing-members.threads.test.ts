@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AvailableKv, Files, Kv } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { patient, Site, spareAddress } from '../../../consensus/test/addresses/site.ts';
+import { patient, Site, spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
 
 const contentOf = (count: number): Buffer => Buffer.alloc(20_000, `${count} `);
 

@@ -2,7 +2,7 @@
 /** When a member with an address counts as filled. */
 import { Files, Kv, Locks } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { type Member, patient, Site, spareAddress } from '../../../consensus/test/addresses/site.ts';
+import { type Member, patient, Site, spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
 
 const long = { timeout: 600_000 };
 

@@ -2,7 +2,7 @@
 /** The services are first used while a member is down. */
 import { Kv } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { patient, Site } from '../../../consensus/test/addresses/site.ts';
+import { patient, Site } from '../../../consensus/test/cluster/addresses/site.ts';
 
 test('expiring keys do not wait for a member that is known to support them', async (context) => {
   const site = await Site.of(['a', 'b', 'c'], context);

@@ -7,7 +7,7 @@ import { Cluster } from '@quorate/consensus';
 import { recover } from '@quorate/consensus/internal';
 import { AvailableKv, Files, Kv, Locks } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { patient, Site, until } from '../../../consensus/test/addresses/site.ts';
+import { patient, Site, until } from '../../../consensus/test/cluster/addresses/site.ts';
 
 const names = ['a', 'b', 'c'];
 const keys = Array.from({ length: 12 }, (_, at) => `key-${at}`);

@@ -3,7 +3,7 @@
 import type { Cluster } from '@quorate/consensus';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { patient, Site, spareAddress, until } from '../../../consensus/test/addresses/site.ts';
+import { patient, Site, spareAddress, until } from '../../../consensus/test/cluster/addresses/site.ts';
 
 const names = ['a', 'b', 'c'];
 const long = { timeout: 600_000 };

@@ -1,7 +1,7 @@
 /** What Quorate keeps by itself must not fill the quota: the watch history, the logs and the results of jobs. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually, patient, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
+import { eventually, patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { Jobs, Kv } from '../../src/index.ts';
 import { startInstance } from './instances.ts';
 

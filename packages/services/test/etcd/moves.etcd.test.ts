@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { AvailableKv, Files, Kv, Locks } from '@quorate/services';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { patient, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
+import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { machine, otherApp, startInstance, Writers } from './instances.ts';
 
 let server: RealEtcd;

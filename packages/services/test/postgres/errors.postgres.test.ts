@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { Cluster, type PostgresStorage } from '@quorate/consensus';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { authorityIn } from '../../../consensus/test/etcd/certificates.ts';
+import { authorityIn } from '../../../consensus/test/platform/stores/etcd/certificates.ts';
 import {
   eventually,
   password,
   patient,
   RealPostgres,
   urlOf,
-} from '../../../consensus/test/postgres/real-postgres.ts';
+} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
 import { Writers } from '../etcd/instances.ts';
 import { startInstance } from './instances.ts';
 

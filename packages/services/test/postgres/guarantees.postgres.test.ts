@@ -4,8 +4,13 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { DurableActors, Jobs, Kv } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { addressOf } from '../../../consensus/test/postgres/address.ts';
-import { eventually, patient, RealPostgres, urlOf } from '../../../consensus/test/postgres/real-postgres.ts';
+import { addressOf } from '../../../consensus/test/platform/stores/postgres/address.ts';
+import {
+  eventually,
+  patient,
+  RealPostgres,
+  urlOf,
+} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
 import { Writers } from '../etcd/instances.ts';
 import { expectStopped, newToken, startInstance, stateMachine } from './instances.ts';
 

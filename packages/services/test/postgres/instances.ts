@@ -2,7 +2,7 @@
 import { Cluster, type ClusterOptions, type PostgresStorage } from '@quorate/consensus';
 import { Locks } from '@quorate/services';
 import { expect, onTestFinished } from 'vitest';
-import { eventually, patient } from '../../../consensus/test/postgres/real-postgres.ts';
+import { eventually, patient } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
 
 export const stateMachine = new URL('./mortal-ledger.mjs', import.meta.url);
 

@@ -5,7 +5,7 @@ import { Cluster } from '@quorate/consensus';
 import { clientSecretOf, newSecret } from '@quorate/core/internal';
 import { Kv, Locks } from '@quorate/services';
 import { test } from 'vitest';
-import { spareAddress } from '../../../consensus/test/addresses/site.ts';
+import { spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
 import { patient } from './child.ts';
 import { Counting, type Worker } from './counting.ts';
 

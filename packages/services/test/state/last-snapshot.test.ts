@@ -4,8 +4,8 @@ import { expect, test, vi } from 'vitest';
 import { encodeBatch, encodeOpen, encodeStop } from '../../../consensus/src/format/payload.ts';
 import type { Entry } from '../../../consensus/src/protocols/protocol.ts';
 import { ReplicatedState } from '../../../consensus/src/replication/state/replicated-state.ts';
-import { firstEpoch } from '../../../consensus/test/replica/first-epoch.ts';
-import { keeperOf } from '../../../consensus/test/replica/keeper-of.ts';
+import { firstEpoch } from '../../../consensus/test/replication/replica/first-epoch.ts';
+import { keeperOf } from '../../../consensus/test/replication/replica/keeper-of.ts';
 import services from '../../src/machine.ts';
 import { commandKind } from '../../src/message.ts';
 

@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { openEtcdStore, type Store } from '@quorate/consensus/internal';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { eventually, RealEtcd } from '../../../consensus/test/etcd/real-etcd.ts';
+import { eventually, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { quotaBytes, testStore } from './store-behaviour.ts';
 
 let etcd: RealEtcd;

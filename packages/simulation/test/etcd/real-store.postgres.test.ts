@@ -2,8 +2,12 @@
 import { setTimeout } from 'node:timers/promises';
 import { platformOf, type Store, type StoreUse } from '@quorate/consensus/internal';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { addressOf } from '../../../consensus/test/postgres/address.ts';
-import { eventually, RealPostgres, urlOf } from '../../../consensus/test/postgres/real-postgres.ts';
+import { addressOf } from '../../../consensus/test/platform/stores/postgres/address.ts';
+import {
+  eventually,
+  RealPostgres,
+  urlOf,
+} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
 import { testStore } from './store-behaviour.ts';
 
 let server: RealPostgres;

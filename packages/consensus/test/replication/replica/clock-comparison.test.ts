@@ -1,0 +1,40 @@
+/** Readings of different ages must not add up to a majority that never existed. */
+import { expect, test } from 'vitest';
+import { ClockComparison } from '../../../src/replication/replica/wall-time/clock-comparison.ts';
+
+const dayMs = 86_400_000;
+const trueMs = 100 * dayMs;
+const peers = ['b', 'c'];
+
+/** Five seconds ago, the clock of b was a day ahead. */
+function afterWrongClock() {
+  const own = { nowMs: -5_000, aheadMs: 0 };
+  const clock = { nowMs: () => own.nowMs, wallMs: () => trueMs + own.nowMs + own.aheadMs };
+  const comparison = new ClockComparison(clock, () => undefined);
+  comparison.answered('b', own.nowMs, clock.wallMs() + dayMs);
+  comparison.answered('c', own.nowMs, clock.wallMs());
+  own.nowMs = 0;
+  return { comparison, own };
+}
+
+test.each(['answer', 'announcement'])('a jump seen in an %s needs a new answer from b', (seenIn) => {
+  const { comparison } = afterWrongClock();
+  if (seenIn === 'announcement') comparison.announced('c', trueMs + dayMs);
+  comparison.answered('c', 0, trueMs + dayMs);
+  expect(comparison.read(peers)).toMatchObject({ verdict: 'pending', reachedMs: trueMs });
+  comparison.answered('b', 0, trueMs + dayMs);
+  expect(comparison.read(peers)).toEqual({ verdict: 'agreed', ms: trueMs + dayMs });
+});
+
+test('a slow answer does not restore the old reading', () => {
+  const { comparison } = afterWrongClock();
+  comparison.answered('c', 0, trueMs + dayMs);
+  comparison.answered('b', -4_000, trueMs);
+  expect(comparison.read(peers)).toMatchObject({ verdict: 'pending', reachedMs: trueMs });
+});
+
+test('the old reading does not confirm a jump of the own clock', () => {
+  const { comparison, own } = afterWrongClock();
+  own.aheadMs = dayMs;
+  expect(comparison.read(peers)).toMatchObject({ verdict: 'pending', reachedMs: trueMs });
+});
