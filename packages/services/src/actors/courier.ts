@@ -5,8 +5,8 @@
 import type { CallOptions } from '@quorate/consensus';
 import { type Clock, encodableText, hasCode, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
+import { repeat } from '../client/repeat.ts';
 import { type ActorGroup, errorLengthMax, actorCommandKind as kind, type OutgoingPage } from './message.ts';
-import { repeat } from './retry.ts';
 
 const fullInboxPauseMs = 100;
 /** Deliveries share a confirmation, whose write would otherwise delay the next message of a conversation. */
@@ -40,13 +40,13 @@ export async function identify(
 
 /** Runs until the signal aborts or the sending group is removed. It never rejects. */
 export function keepCarrying(route: Route): Promise<void> {
-  const { clock, signal, from, to, source } = route;
+  const { clock, signal, warn, from, to, source } = route;
   let delivered = 0;
   let isConfirming = false;
   let rows: OutgoingPage[1] = [];
   /** The next page does not wait for these commands. */
   const tellSource = (command: unknown): void =>
-    void repeat({ clock, signal }, () => source.propose(command, { signal }).then(() => 'done'));
+    void repeat({ clock, signal, warn }, () => source.propose(command, { signal }).then(() => 'done'));
   const confirmSoon = async (): Promise<void> => {
     isConfirming = true;
     await pause(clock, confirmAfterMs, signal);
@@ -58,12 +58,12 @@ export function keepCarrying(route: Route): Promise<void> {
     const [number, [fromId, , toId, , handler]] = rows[0];
     const reason = encodableText(messageOf(error), errorLengthMax);
     tellSource([kind.reportFailure, to, number, reason]);
-    route.warn(
+    warn(
       `durable actors "${from}": message ${number} from ${JSON.stringify(fromId)} to ${JSON.stringify(handler)} of ${to} ${JSON.stringify(toId)} ` +
         `cannot be delivered, and is retried. Check that stateMachines lists "${to}" as a durable actor without version: ${reason}`,
     );
   };
-  return repeat({ clock, signal, report }, async () => {
+  return repeat({ clock, signal, warn, report }, async () => {
     const failed = rows[0]?.[0];
     rows = [];
     const page = await route.pageAfter(delivered);

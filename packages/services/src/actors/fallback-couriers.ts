@@ -6,6 +6,7 @@ import { once, setMaxListeners } from 'node:events';
 import type { GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
+import { type Retrying, repeat } from '../client/repeat.ts';
 import { identify, keepCarrying } from './courier.ts';
 import {
   type ActorGroup,
@@ -14,7 +15,6 @@ import {
   logsEffects,
   type OutgoingPage,
 } from './message.ts';
-import { repeat } from './retry.ts';
 
 const lookForGroupMs = 10_000;
 
@@ -25,7 +25,7 @@ const byCluster = new WeakMap<AbortSignal, FallbackCouriers>();
 export class FallbackCouriers {
   readonly #cluster: GroupSource;
   readonly #ending = new AbortController();
-  readonly #retrying: { readonly clock: GroupSource['clock']; readonly signal: AbortSignal };
+  readonly #retrying: Retrying;
   readonly #served = new Map<string, ActorGroup>();
   readonly #followed = new Set<string>();
   #users = 0;
@@ -50,7 +50,7 @@ export class FallbackCouriers {
 
   private constructor(cluster: GroupSource) {
     this.#cluster = cluster;
-    this.#retrying = { clock: cluster.clock, signal: this.#ending.signal };
+    this.#retrying = { clock: cluster.clock, signal: this.#ending.signal, warn: environmentOf(cluster).warn };
     setMaxListeners(0, this.#ending.signal);
   }
 

@@ -6,6 +6,7 @@ import { environmentOf } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
+import { repeat } from '../client/repeat.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { JobWaits } from '../compute/queue/job-waits.ts';
 import { infoOf } from '../compute/queue/queue-client.ts';
@@ -20,7 +21,6 @@ import {
 } from './message.ts';
 import type { RelayParts } from './relay.ts';
 import { errorBody, noLoad } from './replicated/message-queue.ts';
-import { repeat } from './retry.ts';
 
 const fullInboxPauseMs = 1_000;
 const warnAfterMs = 10_000;
@@ -29,6 +29,7 @@ const warnAfterMs = 10_000;
 export function keepSettling(parts: RelayParts, signal: AbortSignal): Promise<void> {
   const { cluster, name, group } = parts;
   const { clock } = cluster;
+  const { warn } = environmentOf(cluster);
   const duty = new Duty(clock, environmentOf(cluster).nonce());
   /** Whether the group has a leader of release 0.3.0, as far as this process knows. */
   let isLeaderOld = false;
@@ -36,9 +37,7 @@ export function keepSettling(parts: RelayParts, signal: AbortSignal): Promise<vo
   let hasWarned = false;
   const report = (error: unknown): void => {
     if (!hasWarned)
-      environmentOf(cluster).warn(
-        `durable actors "${name}": the outcomes of their jobs are waiting: ${messageOf(error)}`,
-      );
+      warn(`durable actors "${name}": the outcomes of their jobs are waiting: ${messageOf(error)}`);
     hasWarned = true;
   };
 
@@ -70,7 +69,7 @@ export function keepSettling(parts: RelayParts, signal: AbortSignal): Promise<vo
   }
 
   let after = 0;
-  return repeat({ clock, signal }, async () => {
+  return repeat({ clock, signal, warn }, async () => {
     const [createdAtMs, numbers, settler] = (await group.query(['awaited', after], {
       wait: true,
       signal,
@@ -78,12 +77,12 @@ export function keepSettling(parts: RelayParts, signal: AbortSignal): Promise<vo
     isLeaderOld = settler === undefined;
     const outbox = outboxNameOf(name, createdAtMs);
     if (after === 0)
-      void repeat({ clock, signal }, async () => {
+      void repeat({ clock, signal, warn }, async () => {
         await parts.queues.markIfLocal(outbox, environmentOf(cluster), { signal });
         return 'done';
       });
     for (const number of numbers)
-      void repeat({ clock, signal, report }, () => settle(number, `${outbox}-${number}`));
+      void repeat({ clock, signal, warn, report }, () => settle(number, `${outbox}-${number}`));
     after = numbers.at(-1) ?? after;
   });
 }
@@ -103,7 +102,7 @@ export function warnOfWaitingOutcomes(
     await pause(clock, warnAfterMs, signal);
     return (await oldest()) === id;
   };
-  return repeat({ clock, signal }, async () => {
+  return repeat({ clock, signal, warn }, async () => {
     const id = await oldest();
     if (!(await staysOldest(id))) return undefined;
     // The jobs can be in another cluster, and looking for them must not create the services in this one.

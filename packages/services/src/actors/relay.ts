@@ -8,12 +8,12 @@ import type { GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
+import { repeat } from '../client/repeat.ts';
 import type { QueueClient } from '../compute/queue/queue-client.ts';
 import { awaitedMark, type JobOrder, outboxNameOf, placeholderOf } from '../queue-messages.ts';
 import { Duty } from './duty.ts';
 import { lookUp } from './handlers.ts';
 import { type ActorGroup, actorCommandKind, type OutboxPage } from './message.ts';
-import { repeat } from './retry.ts';
 
 const lookForUpgradeMs = 10_000;
 /** A warning takes several looks, so that a relay has time to catch up after an outage. */
@@ -32,15 +32,16 @@ export interface RelayParts {
 /** Runs until the signal aborts or the group is removed. It never rejects. */
 export async function keepRelaying(parts: RelayParts, signal: AbortSignal): Promise<void> {
   const { cluster, name } = parts;
+  const { warn } = environmentOf(cluster);
   const report = (error: unknown): void =>
-    environmentOf(cluster).warn(
+    warn(
       `the jobs of the durable actors "${name}" are waiting, because this process cannot move them to their queues: ${messageOf(error)}`,
     );
   const { clock } = cluster;
   const duty = new Duty(clock, environmentOf(cluster).nonce());
   await Promise.all([
-    repeat({ clock, signal, report }, () => relayPage(parts, duty, signal)),
-    parts.modules.size > 0 && repeat({ clock, signal }, () => replacePlaceholders(parts, signal)),
+    repeat({ clock, signal, warn, report }, () => relayPage(parts, duty, signal)),
+    parts.modules.size > 0 && repeat({ clock, signal, warn }, () => replacePlaceholders(parts, signal)),
   ]);
 }
 
@@ -50,9 +51,10 @@ export function warnOfWaitingJobs(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock } = cluster;
+  const { warn } = environmentOf(cluster);
   let oldest: number | undefined;
   let looks = 0;
-  return repeat({ clock, signal }, async () => {
+  return repeat({ clock, signal, warn }, async () => {
     const [, jobs] = await firstPage(group, signal);
     looks = jobs[0]?.[0] === oldest ? looks + 1 : 1;
     oldest = jobs[0]?.[0];

@@ -4,6 +4,7 @@ import { environmentOf } from '@quorate/consensus/internal';
 import { CodedError, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from './call.ts';
+import { repeat } from './repeat.ts';
 
 /** How long a controller has to start the work before an open service does it instead. */
 const controllerStartsMs = 1_000;
@@ -33,23 +34,22 @@ export class TunedWork<Settings extends Record<string, number>> {
     }
   }
 
-  /** @param work continues until its call ends, and never rejects */
+  /** @param work is repeated until its call ends */
   async run(
     cluster: Pick<GroupSource, 'clock' | 'stopped'>,
     signal: AbortSignal,
     work: (settings: Settings, call: Call) => Promise<void>,
   ): Promise<void> {
     const { clock } = cluster;
+    const { warn } = environmentOf(cluster);
+    const report = (error: unknown): void =>
+      warn(`restarting the background repair after an error: ${messageOf(error)}`);
     while (!signal.aborted) {
       using call = new Call(clock, {}).endsWith(signal);
       this.#calls.add(call);
-      try {
-        await work(this.#settings, call);
-      } catch (error) {
-        if (!call.signal.aborted)
-          environmentOf(cluster).warn(`restarting the background repair after an error: ${messageOf(error)}`);
-        await pause(clock, retryAfterMs, call.signal);
-      }
+      await repeat({ clock, signal: call.signal, warn, report, retryAfterMs, retriesNotFound: true }, () =>
+        work(this.#settings, call),
+      );
       this.#calls.delete(call);
     }
   }

@@ -23,7 +23,8 @@ export class ProcessWorker {
     settings: WorkerSettings,
     queues: readonly string[],
   ): Promise<ProcessWorker> {
-    const warn = (line: string, error: string): void => environmentOf(cluster).warn(`${line}: ${error}`);
+    const warn = (line: string, error?: string): void =>
+      environmentOf(cluster).warn(error === undefined ? line : `${line}: ${error}`);
     const log = {
       ...silentLog,
       warn: (line: string, fields?: { error?: unknown }) => warn(line, String(fields?.error)),

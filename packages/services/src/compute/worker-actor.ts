@@ -33,7 +33,7 @@ export function defineWorkerActor(
       settings,
       queues: null,
       newRunner: () => runnerOf(context, settings),
-      warn: (line, error) => log.warn(line, { error }),
+      warn: (line, error) => log.warn(line, error === undefined ? {} : { error }),
     });
     return {
       receive(message, from) {

@@ -1,8 +1,8 @@
 /** Starts a worker whenever there are tasks. While there are none it has only waiting queries, and no lease or thread. */
 import type { GroupSource } from '@quorate/consensus';
-import { CodedError, messageOf } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
+import { CodedError, hasCode, messageOf } from '@quorate/core';
 import { Call } from '../client/call.ts';
+import { repeat } from '../client/repeat.ts';
 import { openRoot } from '../shard/layout.ts';
 import { keepPlanning } from './queue/cron.ts';
 import type { TaskRunner } from './task-runner.ts';
@@ -62,23 +62,32 @@ export class WorkerLoop {
     using call = this.#life;
     const { cluster, queues, newRunner, warn } = this.#parts;
     let planning: Promise<void> | undefined;
-    while (!call.signal.aborted) {
+    const retrying = {
+      clock: cluster.clock,
+      signal: call.signal,
+      warn,
+      report: (error: unknown) => warn('restarting the job worker after an error', messageOf(error)),
+      retryAfterMs,
+      retriesNotFound: true,
+    };
+    await repeat(retrying, async () => {
+      const root = await openRoot(cluster, call);
+      planning ??= keepPlanning(root, call, warn);
+      if (queues?.length === 0) return await planning;
+      await root.waitFor(readyQueryOf(queues), call);
+      while (this.#isDrained && !call.signal.aborted) await this.#changed.changed();
+      call.throwIfAborted();
+      this.#worker = new Worker({ ...this.#parts, root, runner: newRunner(), stopped: call.signal });
       try {
-        const root = await openRoot(cluster, call);
-        planning ??= keepPlanning(root, call, warn);
-        if (queues?.length === 0) return await planning;
-        await root.waitFor(readyQueryOf(queues), call);
-        while (this.#isDrained && !call.signal.aborted) await this.#changed.changed();
-        call.throwIfAborted();
-        this.#worker = new Worker({ ...this.#parts, root, runner: newRunner(), stopped: call.signal });
-        await this.#worker.work().finally(() => {
-          this.#worker = undefined;
-          this.#changed.wake();
-        });
+        await this.#worker.work();
       } catch (error) {
-        if (!call.signal.aborted) warn('restarting the job worker after an error', messageOf(error));
-        await pause(cluster.clock, retryAfterMs, call.signal);
+        if (hasCode(error, 'ERR_LEASE_EXPIRED'))
+          warn('the job worker has lost its lease, so its tasks run again', messageOf(error));
+        throw error;
+      } finally {
+        this.#worker = undefined;
+        this.#changed.wake();
       }
-    }
+    });
   }
 }

@@ -36,7 +36,7 @@ export interface WorkerParts {
   /** Null for all. */
   readonly queues: readonly string[] | null;
   readonly stopped: AbortSignal;
-  readonly warn: (line: string, error: string) => void;
+  readonly warn: (line: string, error?: string) => void;
 }
 
 /** The query that waits until there is a task. Workers of all queues use the one that every version has. */

@@ -1,6 +1,7 @@
 /** Answers the roll calls of a lease that has waited for a lock, so that the cluster can tell it from a dead waiter. */
 import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
+import { repeat } from '../client/repeat.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { commandKind } from '../message.ts';
@@ -12,15 +13,12 @@ const upgradeCheckEveryMs = 1_000;
 export async function answerRollCalls(group: ServiceGroup, { id, ended }: LeaseKeeper): Promise<void> {
   using call = new Call(group.clock, {}).endsWith(ended);
   const attend = [commandKind.attend, id] as const;
-  while (!ended.aborted) {
-    try {
-      if (await group.supports(attend, call)) {
-        await call.step((options) => group.proposeAhead(attend, options));
-        await group.waitFor(['rollCall', id], call);
-      } else await pause(group.clock, upgradeCheckEveryMs, ended);
-    } catch {
-      // A lease that stopped answering would never be granted a lock again.
-      await pause(group.clock, retryAfterMs, ended);
-    }
-  }
+  const { warn } = group.environment;
+  // A lease that stopped answering would never be granted a lock again.
+  await repeat({ clock: group.clock, signal: ended, warn, retryAfterMs, retriesNotFound: true }, async () => {
+    if (await group.supports(attend, call)) {
+      await call.step((options) => group.proposeAhead(attend, options));
+      await group.waitFor(['rollCall', id], call);
+    } else await pause(group.clock, upgradeCheckEveryMs, ended);
+  });
 }

@@ -3,6 +3,7 @@ import type { GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
+import { repeat } from '../client/repeat.ts';
 import { openRoot } from '../shard/layout.ts';
 import { Shards } from '../shard/shards.ts';
 import { overdueAfterMs } from '../state/participant.ts';
@@ -10,15 +11,15 @@ import { Recovery } from './recovery.ts';
 
 /** Sweeps all shards until the signal aborts, if the members have named clients. It never rejects. */
 export async function sweepForReaders(cluster: GroupSource, signal: AbortSignal): Promise<void> {
-  if (environmentOf(cluster).hasNamedClients !== true) return;
-  for (;;) {
-    // The pause comes first, because a client may still be creating the other shards.
-    await pause(cluster.clock, overdueAfterMs, signal);
-    if (signal.aborted) return;
-    using call = new Call(cluster.clock, { signal });
-    const shards = await openRoot(cluster, call)
-      .then((root) => Shards.open(cluster, root, {}, call))
-      .catch(() => undefined);
-    if (shards !== undefined) return void new Recovery(shards, signal).keepSweeping(shards.under(''));
-  }
+  const { clock } = cluster;
+  const { hasNamedClients, warn } = environmentOf(cluster);
+  if (hasNamedClients !== true) return;
+  // The pause comes first, because a client may still be creating the other shards.
+  await pause(clock, overdueAfterMs, signal);
+  await repeat({ clock, signal, warn, retryAfterMs: overdueAfterMs, retriesNotFound: true }, async () => {
+    using call = new Call(clock, { signal });
+    const shards = await Shards.open(cluster, await openRoot(cluster, call), {}, call);
+    void new Recovery(shards, signal).keepSweeping(shards.under(''));
+    return 'done';
+  });
 }

@@ -5,8 +5,8 @@
  * history still holds. One query serves all watches: its answer names the keys that have changed, and each watch that none of
  * them concerns advances without a message of its own.
  */
-import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
+import { repeat } from '../client/repeat.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { ChangePage, HistoryName, Progress, Selector } from '../message.ts';
 
@@ -60,19 +60,18 @@ export class SharedProgress {
     };
   }
 
-  async #run(from: number, call: Call): Promise<void> {
-    for (let after = from; this.#call === call; ) {
-      try {
-        // Watches that are opened while the query waits are counted the next time.
-        const query = ['progress', this.#history, after, keysPerFollower * this.#followers.size] as const;
-        const progress = await this.#group.waitFor<Progress>(query, call);
-        await this.#advanceAll(after, progress, call);
-        [after] = progress;
-      } catch {
-        // The watches get the same error from their own queries if it lasts.
-        await pause(this.#group.clock, retryAfterMs, call.signal);
-      }
-    }
+  #run(from: number, call: Call): Promise<void> {
+    const { clock } = this.#group;
+    const { warn } = this.#group.environment;
+    let after = from;
+    // If an error lasts, the watches get it from their own queries.
+    return repeat({ clock, signal: call.signal, warn, retryAfterMs, retriesNotFound: true }, async () => {
+      // Watches that are opened while the query waits are counted the next time.
+      const query = ['progress', this.#history, after, keysPerFollower * this.#followers.size] as const;
+      const progress = await this.#group.waitFor<Progress>(query, call);
+      await this.#advanceAll(after, progress, call);
+      [after] = progress;
+    });
   }
 
   async #advanceAll(after: number, [through, keys]: Progress, call: Call): Promise<void> {

@@ -15,5 +15,5 @@ test('background work that throws is reported and restarted', async () => {
     throw new Error('unexpected');
   });
   expect(runs).toBe(2);
-  expect(warnings).toEqual(['restarting the background repair after an error: unexpected']);
+  expect(warnings).toEqual([expect.stringContaining('is retried: Error: unexpected')]);
 });

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BackgroundHost } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
+import { repeat } from '../../client/repeat.ts';
 import { identify, keepCarrying, unlessRemoved } from '../courier.ts';
 import { Duty } from '../duty.ts';
 import {
@@ -14,7 +15,6 @@ import {
 import type { GroupState } from '../replicated/group-state.ts';
 import type { Outgoing } from '../replicated/mail.ts';
 import { noLoad } from '../replicated/message-queue.ts';
-import { repeat } from '../retry.ts';
 
 const copyHoldsEveryMs = 500;
 const noBacklog: Backlog = { isFull: false, stuck: noLoad, holds: [] };
@@ -61,7 +61,7 @@ export class LeaderCourier {
     if (this.#isCopyingHolds) return;
     this.#isCopyingHolds = true;
     const { clock, signal } = this.#host;
-    void repeat({ clock, signal }, async () => {
+    void repeat(this.#host, async () => {
       await pause(clock, copyHoldsEveryMs, signal);
       if (signal.aborted) return 'done';
       this.#hasNews = false;

@@ -3,6 +3,7 @@
  * does not matter who removed the group, or whether a relay was late. Any number of processes may do this.
  */
 import { pause } from '@quorate/core/internal';
+import { repeat } from '../../client/repeat.ts';
 import type { ServiceGroup } from '../../client/service-group.ts';
 import { commandKind } from '../../message.ts';
 import { type OverduePage, outboxNameOf } from '../../queue-messages.ts';
@@ -15,11 +16,12 @@ export async function keepReleasingAbandonedJobs(root: ServiceGroup): Promise<vo
   if (served.has(root)) return;
   served.add(root);
   const { clock, stopped } = root;
-  while (!stopped.aborted) {
+  const { warn } = root.environment;
+  // The health reports an outage, and the next round tries again.
+  await repeat({ clock, signal: stopped, warn, retryAfterMs: 0, retriesNotFound: true }, async () => {
     await pause(clock, lookEveryMs, stopped);
-    // The health reports an outage, and the next round tries again.
-    await releaseAbandonedJobs(root).catch(() => undefined);
-  }
+    await releaseAbandonedJobs(root);
+  });
 }
 
 async function releaseAbandonedJobs(root: ServiceGroup): Promise<void> {

@@ -1,8 +1,9 @@
 /** Evaluates cron expressions. This happens outside the state machine, because time zone data differs between machines. */
 import { createRequire } from 'node:module';
 import { CodedError, messageOf } from '@quorate/core';
-import { descriptorShortage, pause } from '@quorate/core/internal';
+import { descriptorShortage } from '@quorate/core/internal';
 import type { Call } from '../../client/call.ts';
+import { repeat } from '../../client/repeat.ts';
 import type { ServiceGroup } from '../../client/service-group.ts';
 import { checkName, invalid } from '../../limits.ts';
 import { commandKind } from '../../message.ts';
@@ -116,23 +117,25 @@ export async function planTick(root: ServiceGroup, unplanned: Unplanned, call: C
 }
 
 /** Plans the next tick of each cron schedule that has had one, until the call ends. Every worker does this. */
-export async function keepPlanning(
+export function keepPlanning(
   root: ServiceGroup,
   call: Call,
-  warn: (line: string, error: string) => void,
+  warn: (line: string, error?: string) => void,
 ): Promise<void> {
-  let warned = '';
-  while (!call.signal.aborted) {
-    try {
-      const due = await root.waitFor<Unplanned[]>(['unplannedTicks'], call);
-      // An expression that this machine cannot evaluate must not hold up the others.
-      const plans = await Promise.allSettled(due.map((unplanned) => planTick(root, unplanned, call)));
-      for (const plan of plans) if (plan.status === 'rejected') throw plan.reason;
-    } catch (error) {
-      if (!call.signal.aborted && messageOf(error) !== warned)
-        warn('the next tick of a schedule could not be planned', messageOf(error));
-      warned = messageOf(error);
-      await pause(root.clock, retryAfterMs, call.signal);
-    }
-  }
+  const report = (error: unknown): void =>
+    warn('the next tick of a schedule could not be planned', messageOf(error));
+  const retrying = {
+    clock: root.clock,
+    signal: call.signal,
+    warn,
+    report,
+    retryAfterMs,
+    retriesNotFound: true,
+  };
+  return repeat(retrying, async () => {
+    const due = await root.waitFor<Unplanned[]>(['unplannedTicks'], call);
+    // An expression that this machine cannot evaluate must not hold up the others.
+    const plans = await Promise.allSettled(due.map((unplanned) => planTick(root, unplanned, call)));
+    for (const plan of plans) if (plan.status === 'rejected') throw plan.reason;
+  });
 }

@@ -5,6 +5,7 @@
 import { CodedError, hasCode, inTime } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import type { Call } from '../../client/call.ts';
+import { repeat } from '../../client/repeat.ts';
 import type { ServiceGroup } from '../../client/service-group.ts';
 import type { BlockActors } from '../block-message.ts';
 import type { BlockCount, CheckProgress, CheckReport } from '../check-report.ts';
@@ -60,16 +61,21 @@ export class Repairer {
     const everyMs = Math.min(settings.lostAfterMs / pollsPerLoss, pollEveryMsMax);
     // Another process may have been the controller since the last poll.
     this.#basis = undefined;
-    for (let pauseMs = Math.min(everyMs, firstLookMs); ; ) {
+    const { clock } = this.#parts.group;
+    const { warn } = this.#parts.group.environment;
+    let pauseMs = Math.min(everyMs, firstLookMs);
+    await repeat({ clock, signal: call.signal, warn, retryAfterMs: 0, retriesNotFound: true }, async () => {
       if (this.#waiting.size === 0)
         await call.atMost(pauseMs, new Promise<void>((resolve) => (this.#wake = resolve)));
       if (call.signal.aborted) return;
       const waiting = [...this.#waiting];
       this.#waiting.clear();
       // What fails is retried at the next look, and `check` shows it meanwhile.
-      pauseMs = await this.#look(settings, everyMs, call).catch(() => everyMs);
-      for (const resolve of waiting) resolve();
-    }
+      pauseMs = everyMs;
+      pauseMs = await this.#look(settings, everyMs, call).finally(() => {
+        for (const resolve of waiting) resolve();
+      });
+    });
   }
 
   /** Has the background work run a round now, if one is due. */
