@@ -7,8 +7,8 @@
  * The files of `unit` share their processes, because loading the sources takes longer than most of them.
  *
  * The first three compute and wait for nothing, so they take every core. The threads project measures time
- * on workers and disks of its own: it runs afterwards, one file at a time, with the machine to itself. The files
- * of `waiting` mostly wait for elections and leases, and allow for a busy machine, so two run at a time.
+ * on workers and disks of its own: it runs afterwards, one file at a time. In CI, tests that only compute run beside
+ * it at the lowest priority. The files of `waiting` mostly wait for elections and leases, so two run at a time.
  *
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a second or two says
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too. CI runs all of them, except the bench's
@@ -27,6 +27,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
+import { summaryReporter } from './.ci/summary-reporter.ts';
 
 const sources = ['quorate-source', 'node', 'import', 'default'];
 
@@ -73,7 +74,13 @@ const waitingFiles = [
 const simulatedFiles = ['packages/{bench/test/sim,simulation/test}/**/*.threads.test.ts'];
 
 const isInCi = process.argv.includes('--mode=ci');
-const setupFiles = ['build/fixed-seed.js'];
+
+/** `.ci/run` collects the times of all files in this folder. */
+// biome-ignore lint/suspicious/noUndeclaredEnvVars: Turborepo runs no tests
+const ciLogs = process.env['QUORATE_CI_LOGS'];
+const timing = ciLogs === undefined ? [] : ['.ci/cpu-time.ts'];
+const summary = ciLogs === undefined ? [] : [summaryReporter(ciLogs)];
+const setupFiles = [...timing, 'build/fixed-seed.js'];
 
 /** Extra certificates make every process that a test starts read all roots, which triples the time of Node's start. */
 const env = { NODE_EXTRA_CA_CERTS: '' };
@@ -169,6 +176,7 @@ const tags = [
 const selfContained = defineConfig({
   test: {
     tags,
+    reporters: ['default', ...summary],
     projects: [
       onSources('unit', {
         include: ['packages/*/test/**/*.test.ts', 'tidy/**/*.test.ts'],
@@ -200,6 +208,8 @@ const needingServer = (kind: string) =>
       server,
       env,
       tags,
+      setupFiles: timing,
+      reporters: ['default', ...summary],
       testTimeout: 120_000,
       hookTimeout: 120_000,
       maxWorkers: 1,
@@ -210,7 +220,8 @@ const ofInstallation = (mode: string) =>
   defineConfig({
     test: {
       include: [`install/*.${mode}.test.ts`],
-      reporters: ['verbose'],
+      setupFiles: timing,
+      reporters: ['verbose', ...summary],
       testTimeout: 900_000,
       hookTimeout: 900_000,
       maxWorkers: 1,
@@ -221,8 +232,8 @@ const onNetwork = defineConfig({
   test: {
     include: ['packages/*/test/**/*.network.test.ts'],
     server,
-    setupFiles: ['packages/cli/test/network/end-with-vitest.ts'],
-    reporters: ['verbose'],
+    setupFiles: [...timing, 'packages/cli/test/network/end-with-vitest.ts'],
+    reporters: ['verbose', ...summary],
     testTimeout: 1_200_000,
     hookTimeout: 120_000,
     maxWorkers: 1,

@@ -20,14 +20,30 @@ env:
   QUORATE_REQUIRE_HISTORY: '1'
 
 jobs:
-  full:
+  parts:
     if: github.event_name != 'schedule'
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(.ci/run --list | jq -Rnc '[inputs | split(" ")[0]]')" >> "$GITHUB_OUTPUT"
+
+  part:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        name: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-latest
     # The tests use Debian's packages. Ubuntu has Chromium only as a snap.
     container:
       image: node:20-bookworm
       options: --init --shm-size=1g
-    timeout-minutes: 90
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
         with:
@@ -36,7 +52,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Use the npm that package.json names
         run: npm install --global "$(node -p 'require("./package.json").packageManager')"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.name }}
 
   quick:
     if: github.event_name != 'schedule'
@@ -64,7 +80,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: ['test:install', 'test:network', 'soak']
+        script: ['verify', 'test:install', 'test:network', 'soak']
     runs-on: ubuntu-latest
     timeout-minutes: 180
     env:

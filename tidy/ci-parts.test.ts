@@ -1,0 +1,38 @@
+/** CI runs in parts, and no test may fall between them. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import type { TestProjectInlineConfiguration } from 'vitest/config';
+import configOf from '../vitest.config.ts';
+
+const run = join(import.meta.dirname, '../.ci/run');
+const listed = (...names: string[]): string[] =>
+  execFileSync(run, ['--list', ...names], { encoding: 'utf8' })
+    .trim()
+    .split('\n');
+
+describe.runIf(process.platform === 'linux')('the parts of CI', () => {
+  const projects = configOf({ mode: 'ci', command: 'serve' }).test
+    ?.projects as TestProjectInlineConfiguration[];
+
+  test.each(projects.map((project) => project.test?.name))(
+    'run each shard of the project %s once',
+    (name) => {
+      const shards = listed()
+        .filter((line) => `${line} `.includes(`--project ${name} `))
+        .map((line) => /--shard=(\S+)/.exec(line)?.[1] ?? '1/1');
+      expect(shards).not.toEqual([]);
+      expect(shards).toEqual(shards.map((_, at) => `${at + 1}/${shards.length}`));
+    },
+  );
+
+  test('are selected by name, or with all their shards', () => {
+    const names = listed('unit', 'sim', 'threads-2').map((line) => line.split(' ')[0]);
+    expect(names).toEqual(['threads-2', 'sim', 'unit-1', 'unit-2']);
+  });
+
+  test('reject an unknown name, instead of passing without a test', () => {
+    const { status, stderr } = spawnSync(run, ['lint', 'thread'], { encoding: 'utf8' });
+    expect([status, stderr]).toEqual([2, expect.stringMatching(/no part thread\..*threads-1/s)]);
+  });
+});
