@@ -1,7 +1,9 @@
 /** `format-1.sql` is a dump of the first schema, with a record before a break and one after it. Never rewrite it. */
 import { readFileSync } from 'node:fs';
+import { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { patient, RealPostgres } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { expectWholeAfterWrite, stateMachines } from '../actors/stored-archive.ts';
 import { startInstance } from './instances.ts';
 
 test('the tables and functions of format 1 open, and replay to the hash of their mark', async () => {
@@ -12,4 +14,11 @@ test('the tables and functions of format 1 open, and replay to the hash of their
     ['before', 1],
     ['after', 1],
   ]);
+});
+
+test('the actors of 0.4.0 have their collections, timers and stuck messages', async () => {
+  await using server = await RealPostgres.start();
+  await server.sql('SET ROLE shop', readFileSync(new URL('./archive-0.4.0.sql', import.meta.url), 'utf8'));
+  const options = { stateMachines, storage: { postgres: server.url }, startTimeoutMs: patient.timeoutMs };
+  await expectWholeAfterWrite(() => Cluster.start(options));
 });

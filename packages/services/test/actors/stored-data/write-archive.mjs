@@ -1,0 +1,49 @@
+/**
+ * Writes actors with collections, timers and stuck messages for later versions to open. The same calls are once in a
+ * snapshot and once in the log behind it. A build of 0.4.0 has run both commands:
+ *
+ *     node write-archive.mjs --directory archive-0.4.0 --backup backup-0.4.0
+ *     node write-archive.mjs --postgres URL
+ *
+ * `../../postgres/archive-0.4.0.sql` is the output of `pg_dump --inserts --no-owner` after the second, without comments
+ * and commands of psql.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { Cluster } from '@quorate/consensus';
+import { DurableActors } from '@quorate/services';
+import archive from '../archive.mjs';
+
+const text = { type: 'string' };
+const { directory, backup, postgres } = parseArgs({
+  options: { directory: text, backup: text, postgres: text },
+}).values;
+const stateMachines = { archive: new URL('../archive.mjs', import.meta.url) };
+const patient = { timeoutMs: 60_000 };
+
+async function write(part, options) {
+  const cluster = await Cluster.start({ stateMachines, ...options });
+  const archives = await DurableActors.open(cluster, 'archive', archive, patient);
+  const actor = archives.at(part, patient);
+  await actor.setTimer(Date.UTC(2120, 0));
+  await actor.sendStuck();
+  await archives.at('removed', patient).note(part);
+  await archives.at('removed', patient).remove();
+  await actor.note(new Map([[1n, new Date(2)]]));
+  // This value is larger than a page.
+  await actor.note('x'.repeat(5_000));
+  await sleep(3_000);
+  return cluster;
+}
+
+if (postgres) {
+  await (await write('snapshot', { storage: { postgres }, snapshotEveryBytes: 4_096 })).stop();
+  await (await write('log', { storage: { postgres } })).stop();
+} else {
+  const options = { nodes: 1, storage: { directory }, segmentBytes: 32_768 };
+  await (await write('snapshot', options)).stop();
+  const cluster = await write('log', options);
+  if (backup) await cluster.backup(backup, patient);
+  // Stopping the cluster would write another snapshot. The lock files that remain are not stored.
+  process.exit();
+}
