@@ -101,9 +101,11 @@ test(
 test(
   '--lifecycle simulates an app and its operator, with the algorithm of the seed or a variant',
   () => {
-    const asked = ['sim', '--lifecycle', '--seeds', '1', '--seed', '5'];
+    const asked = ['sim', '--lifecycle', '--seeds', '1', '--seed', '26'];
     const { status, stdout } = bench(asked);
-    expect(stdout).toMatch(/lifecycle: 1 of 1 seeds passed \(from seed 5\)\s+[1-9]\d* commands acknowledged/);
+    expect(stdout).toMatch(
+      /lifecycle: 1 of 1 seeds passed \(from seed 26\)\s+[1-9]\d* commands acknowledged/,
+    );
     expect(status).toBe(0);
     expect(bench([...asked, '--algorithm', 'raft:in-flight=2'])).toMatchObject({
       status: 0,

@@ -16,5 +16,6 @@ export {
 export type { Machine } from './world/machine.ts';
 export type { Process, ProcessOptions } from './world/process.ts';
 export { SimulatedEtcd } from './world/simulated-etcd.ts';
+export { simulatedPostgresUrl } from './world/simulated-postgres.ts';
 export { noEtcdFaults, usualEtcdFaults } from './world/simulated-store.ts';
 export { World } from './world/world.ts';

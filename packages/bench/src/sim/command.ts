@@ -40,9 +40,10 @@ With --explore, each seed is a short schedule of elections, crashes and old
 messages on three instances of the protocol alone. The first failure is shrunk
 and drawn with a lane for each node. The default is then ${exploredSeeds} seeds.
 
-With --lifecycle, each seed runs an app that uses all services, in one of the
-four ways to run. An operator deploys, resizes, replaces, restores and recovers
-it under faults. A seed that fails prints what happened, step by step.
+With --lifecycle, each seed runs an app that uses all services, in one process,
+in a shared directory, on machines, on etcd or on PostgreSQL. An operator
+deploys, resizes, replaces, restores and recovers it under faults. A seed that
+fails prints its plan and what happened, step by step.
 
 In some seeds, also with --lifecycle, the operator swaps the algorithm. Part of
 such a seed then tests a built-in algorithm instead of your variant or protocol.

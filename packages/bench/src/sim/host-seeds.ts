@@ -1,4 +1,5 @@
 /** `quorate-bench sim --machines` and `--lifecycle`: simulates seeds on the real hosts, and prints the results. */
+import { engineNames } from '@quorate/consensus/internal';
 import { eachOf, failureIn } from '@quorate/core/internal';
 import type { MachinesResult } from '@quorate/simulation/internal';
 import { algorithmName } from '../algorithm-names.ts';
@@ -44,8 +45,9 @@ export async function simulateLifecycleSeeds(options: HostSeedsOptions): Promise
     label: 'lifecycle',
     task: 'simulateLifecycle',
     flags: ['--lifecycle'],
-    storyOf: ({ seed, way, algorithm, story }) => [
+    storyOf: ({ seed, way, plan, algorithm, story }) => [
       `seed ${seed} (${[...new Set([way, algorithmName(algorithm)])].join(', ')}):`,
+      `plan: ${JSON.stringify(plan)}`,
       ...story,
     ],
   };
@@ -55,8 +57,10 @@ export async function simulateLifecycleSeeds(options: HostSeedsOptions): Promise
     const label = `lifecycle, ${algorithmName(algorithm)}`;
     const flags = ['--lifecycle --algorithm', algorithmWord(algorithm)];
     const results = await simulateSeries(options, { ...series, label, algorithm, flags });
-    const onEtcd = results.filter(({ way }) => way === 'etcd').length;
-    if (onEtcd > 0) print(`  ${onEtcd} of the seeds ran on etcd, which does not use the algorithm`);
+    for (const [store, name] of Object.entries(engineNames)) {
+      const count = results.filter(({ way }) => way === store).length;
+      if (count > 0) print(`  ${count} of the seeds ran on ${name}, which does not use the algorithm`);
+    }
     all.push(...results);
   }
   return all;

@@ -1,9 +1,10 @@
 // @module-tag slow
 /** Random seeds of `sim --lifecycle` find the planted bugs. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { Piscina } from 'piscina';
 import { afterAll, expect, test } from 'vitest';
-import { isDiskFault, scheduleOf } from '../../src/sim/lifecycle/schedule.ts';
+import { isDiskFault, type Plan, planOf } from '../../src/sim/lifecycle/plan.ts';
 import type { LifecycleResult } from '../../src/sim/lifecycle/simulate-lifecycle.ts';
 import { type PlantedBug, plantedBugs } from './planted-bugs.ts';
 import type { Task } from './planted-task.ts';
@@ -24,7 +25,7 @@ const pool = new Piscina<Task, LifecycleResult>({
 afterAll(() => pool.destroy());
 
 const seedsFile = new URL('planted-seeds.json', import.meta.url);
-const seeds: Record<string, number> = JSON.parse(readFileSync(seedsFile, 'utf8'));
+const seeds: Record<string, Candidate> = JSON.parse(readFileSync(seedsFile, 'utf8'));
 const isSearching = process.env['QUORATE_FIND_SEEDS'] === '1';
 const seedMax = 300;
 const timingsMax = 8;
@@ -34,31 +35,42 @@ const advice = isSearching
 
 interface Candidate {
   readonly seed: number;
+  readonly plan: Plan;
   readonly timing?: number;
 }
 
 /**
  * Any change of the product shifts the timing, so a stored seed that misses gets other delays for the same plan.
- * A search instead tries the following seeds and wraps around, because the lower ones have missed the bug before.
+ * A search instead tries other seeds, each with the plan that it draws.
  */
 function candidatesOf(planted: PlantedBug): Candidate[] {
-  const first = seeds[planted.bug] ?? 1;
-  if (!isSearching) return Array.from({ length: timingsMax }, (_, timing) => ({ seed: first, timing }));
-  return Array.from({ length: seedMax }, (_, at) => ({ seed: ((first + at - 1) % seedMax) + 1 })).filter(
-    ({ seed }) =>
-      (['way', 'drill', 'lastingFault', 'hasCatalog', 'slowWork'] as const).every(
-        (key) => planted[key] === undefined || planted[key] === scheduleOf(seed)[key],
-      ),
+  const stored = seeds[planted.bug];
+  const timings = Array.from({ length: isSearching ? 1 : timingsMax }, (_, timing) => timing);
+  const known = stored === undefined ? [] : timings.map((timing) => ({ ...stored, timing }));
+  if (!isSearching) return known;
+  const needsDrills = (planted.drill ?? planted.lastingFault ?? planted.slowWork) !== undefined;
+  const drawn = Array.from({ length: seedMax }, (_, at) => ({ seed: at + 1, plan: planOf(at + 1) }))
+    .filter(({ plan }) => suits(plan, planted))
+    .map((candidate) => (needsDrills ? candidate : withoutDrills(candidate)));
+  return [...known, ...drawn];
+}
+
+function suits(plan: Plan, { features = [], ...wanted }: PlantedBug): boolean {
+  const choices = ['way', 'drill', 'lastingFault', 'slowWork'] as const;
+  return (
+    features.every((feature) => plan.features.includes(feature)) &&
+    choices.every((choice) => wanted[choice] === undefined || wanted[choice] === plan[choice])
   );
 }
 
-function optionsOf({ drill, lastingFault, slowWork }: PlantedBug, candidate: Candidate) {
-  return { ...candidate, proceduresOnly: (drill ?? lastingFault ?? slowWork) === undefined };
+function withoutDrills(candidate: Candidate): Candidate {
+  const { drill: _drill, lastingFault: _fault, ...plan } = candidate.plan;
+  return { ...candidate, plan };
 }
 
 async function candidateThatFinds(planted: PlantedBug): Promise<Candidate> {
   for (const candidate of candidatesOf(planted)) {
-    const task = { ...optionsOf(planted, candidate), bug: planted.bug };
+    const task = { ...candidate, bug: planted.bug };
     const { seed, violation = 'no violation' } = await pool.run(task);
     const isFound = planted.red.test(violation);
     if (isSearching || !isFound) process.stdout.write(`${planted.bug}, seed ${seed}: ${violation}\n`);
@@ -68,13 +80,11 @@ async function candidateThatFinds(planted: PlantedBug): Promise<Candidate> {
 }
 
 /** A whole run begins with the procedures, unless a disk fault gives the disks a size. So it can stand for both. */
-function controlOf(planted: PlantedBug, candidate: Candidate) {
-  const { seed, timing } = candidate;
-  const whole = plantedBugs.find(
-    (other) => seeds[other.bug] === seed && !optionsOf(other, candidate).proceduresOnly,
-  );
-  const isShared = whole !== undefined && timing === 0 && !isDiskFault(scheduleOf(seed).lastingFault);
-  return optionsOf(isShared ? whole : planted, candidate);
+function controlOf(candidate: Candidate): Candidate {
+  const whole = Object.values(seeds)
+    .filter(({ plan }) => plan.drill !== undefined && !isDiskFault(plan.lastingFault))
+    .map((stored) => ({ ...stored, timing: 0 }));
+  return whole.find((other) => isDeepStrictEqual(withoutDrills(other), candidate)) ?? candidate;
 }
 
 /** Several bugs share a seed, which has to run only once without them. */
@@ -83,13 +93,13 @@ const passed = new Set<string>();
 for (const planted of plantedBugs)
   test(`a seed fails only if ${planted.bug}`, isSearching ? { timeout: 0 } : {}, async () => {
     const candidate = await candidateThatFinds(planted);
-    const options = controlOf(planted, candidate);
+    const options = controlOf(candidate);
     const key = JSON.stringify(options);
     if (!passed.has(key)) {
       const { violation, story } = await pool.run(options);
       expect(violation, `${key} fails without the bug too:\n${story.join('\n')}`).toBeUndefined();
       passed.add(key);
     }
-    seeds[planted.bug] = candidate.seed;
+    seeds[planted.bug] = { seed: candidate.seed, plan: candidate.plan };
     if (isSearching) writeFileSync(seedsFile, `${JSON.stringify(seeds, null, 2)}\n`);
   });

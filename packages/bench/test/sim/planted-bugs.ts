@@ -1,12 +1,12 @@
 /**
  * Bugs that Quorate once had, each planted by taking out its fix, and one for each check of the app's data. Each has a
- * seed in `planted-seeds.json`.
+ * seed and its plan in `planted-seeds.json`.
  */
 import { method, type Removal, rule } from '../../../simulation/test/guards/removal.ts';
-import type { Schedule } from '../../src/sim/lifecycle/schedule.ts';
+import type { Plan } from '../../src/sim/lifecycle/plan.ts';
 
-/** A search tries only the seeds with this schedule. Without a drill or a lasting fault, they end after the procedures. */
-export interface PlantedBug extends Partial<Schedule> {
+/** A search tries only plans with these choices. Without a drill, a lasting fault or slow work, it omits the drills. */
+export interface PlantedBug extends Partial<Plan> {
   readonly bug: string;
   readonly removals: readonly Removal[];
   /** The violation that the seed reports. */
@@ -227,13 +227,13 @@ export const plantedBugs: readonly PlantedBug[] = [
         () => (self, actor, number) => self.markHandled(actor, number),
       ),
     ],
-    hasCatalog: true,
+    features: ['catalog'],
     red: /the payment .* has arrived in place of|payments from .* have arrived|product-\d+ is pending/,
   },
   {
     bug: 'old code adds its defaults to a migrated actor',
     removals: [method('services/src/actors/migrations.ts#Migrations#describeLack', () => () => undefined)],
-    hasCatalog: true,
+    features: ['catalog'],
     red: /code with 0 migrations reads product-\d+ as ".*price0,0/,
   },
   {
@@ -244,7 +244,7 @@ export const plantedBugs: readonly PlantedBug[] = [
         run.call(self, id);
       }),
     ],
-    hasCatalog: true,
+    features: ['catalog'],
     red: /the timer of product-\d+ is overdue/,
   },
   {
@@ -256,12 +256,13 @@ export const plantedBugs: readonly PlantedBug[] = [
           convert.call(self, { ...actor, defaults: { at: () => undefined } }, warn),
       ),
     ],
-    hasCatalog: true,
+    features: ['catalog'],
     red: /migrations\[1\] failed .* "fee1"/,
   },
   {
     bug: 'a plain SQL write does not wait for the open transaction',
     removals: writesOutOfTurn(),
+    features: ['sqlBank'],
     red: /the balances in SQL differ from the transfers/,
   },
   {
@@ -353,6 +354,7 @@ export const plantedBugs: readonly PlantedBug[] = [
           (_, { turn }) => ({ position: turn, timeMs: 0 }),
       ),
     ],
+    features: ['sqlBank'],
     red: /the balances in SQL differ from the transfers/,
   },
   {
@@ -364,7 +366,7 @@ export const plantedBugs: readonly PlantedBug[] = [
       ),
     ],
     way: 'one-process',
-    hasCatalog: true,
+    features: ['catalog'],
     red: /changed a migrated actor|product-\d+ is pending/,
   },
   {

@@ -41,10 +41,10 @@ export class App {
       jobs,
       version: 1,
     });
-    const bank = base.run.hasBank ? await Bank.open(base.run, cluster, release) : undefined;
-    const sqlBank = base.run.hasSqlBank ? await SqlBank.open(base.run, cluster) : undefined;
-    const catalog = base.run.hasCatalog ? await Catalog.open(base.run, cluster, migrations) : undefined;
-    const files = cluster.isOnEtcd
+    const bank = base.run.has('bank') ? await Bank.open(base.run, cluster, release) : undefined;
+    const sqlBank = base.run.has('sqlBank') ? await SqlBank.open(base.run, cluster) : undefined;
+    const catalog = base.run.has('catalog') ? await Catalog.open(base.run, cluster, migrations) : undefined;
+    const files = cluster.isOnStore
       ? undefined
       : await Files.open(cluster, { blockBytes: 65_536, smallFileBytes: 1_024, lostAfterMs, ttlMs });
     return new App({ ...base, kv, locks, jobs, orders, bank, sqlBank, catalog, files }, release);

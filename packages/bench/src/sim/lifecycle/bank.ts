@@ -38,14 +38,15 @@ type Definition = DurableActorDefinition<Account, Methods, Collections>;
 type Accounts = Record<(typeof definitionOf)[Owner], DurableActors<Account, Methods, Collections>>;
 
 /** Each run of `pay` draws another receiver and other amounts, and each release splits and sizes them differently. */
-export function accountsOf(release: number, { hasHistory, noise, outage, workTime, world }: Run): Definition {
+export function accountsOf(release: number, run: Run): Definition {
+  const { noise, outage, workTime, world } = run;
   /** Even a run that will not count must see collections that agree with its state. */
   const book = (
     account: Account,
     collections: CollectionOwner<Collections>['collections'],
     payment: Payment,
   ): void => {
-    if (!hasHistory) return;
+    if (!run.has('history')) return;
     account.booked = [...(account.booked ?? []), `${payment}`];
     recordLast(collections, account.booked);
     const mismatch = mismatchOf(collections, account.booked);
@@ -98,7 +99,7 @@ export class Bank {
   private constructor(run: Run, accounts: Accounts) {
     this.#run = run;
     this.#accounts = accounts;
-    if (run.hasHistory) for (const owner of owners) run.background(this.#follow(owner));
+    if (run.has('history')) for (const owner of owners) run.background(this.#follow(owner));
   }
 
   async pay(write: Write): Promise<void> {

@@ -1,7 +1,7 @@
 /** The last step of some seeds: the disk of one member stays bad until the health has named it. */
 import { type Machine, oneOf } from '@quorate/simulation/internal';
 import type { Operator } from './operator.ts';
-import type { DiskFault } from './schedule.ts';
+import type { DiskFault } from './plan.ts';
 import type { MemberSite } from './site.ts';
 
 interface Target {
@@ -73,7 +73,8 @@ export async function endureDiskFault(operator: Operator<MemberSite>, kind: Disk
   });
   run.tell(`fault: ${what} from now on`);
   // SQL writes stop as soon as one member has no room for them.
-  if (kind !== 'fullDisk' || !(run.hasSql || run.hasSqlBank)) await operator.requireWrites(observer);
+  if (kind !== 'fullDisk' || !(run.has('sqlMachine') || run.has('sqlBank')))
+    await operator.requireWrites(observer);
   // If the member has synced only once since, the first question makes it try again.
   for (let round = 0; kind === 'slowDisk' && round < 2; round++)
     await run.world.sleep(syncMs).then(askHealth);

@@ -9,6 +9,7 @@ import { surviveCrash } from './crash.ts';
 import type { Operator } from './operator.ts';
 import { changeMembers, recoverFromLoss, shuffled } from './procedures.ts';
 import { journal } from './releases.ts';
+import { NotYet } from './run.ts';
 import type { MemberSite } from './site.ts';
 
 /** The app writes until it is rejected. It can then still read, and delete. */
@@ -123,6 +124,31 @@ export async function askDeposedLeader(operator: Operator<MemberSite>): Promise<
     // The app's options lack this group, so it would block every change of members after a restart.
     await cluster.removeGroup('idle', { timeoutMs: 30_000 });
   });
+}
+
+/** Every instance has to notice the loss. After their restart, only the latest writes are gone, and no token repeats. */
+export async function loseCommits(operator: Operator): Promise<void> {
+  const { run, site } = operator;
+  const { postgres } = run.world;
+  const [standby, safeMs] = [postgres.data.save(), run.nowMs];
+  await operator.requireWrites();
+  await operator.useUpTokens();
+  run.tell('fault: PostgreSQL fails over to a standby that lacks the latest commits');
+  postgres.failOver(standby);
+  for (const server of site.servers)
+    await run.persist(`the failure of ${server.name}`, async () => {
+      const { status, problems } = await server.withCluster((cluster) => cluster.health());
+      if (
+        status !== 'unavailable' ||
+        !problems.some((problem) => problem.includes('Start this process again'))
+      )
+        throw new NotYet([status, ...problems].join('; '));
+    });
+  run.tell('all instances restart, as the health suggests');
+  await site.stopAll();
+  for (const write of run.ledger.since(safeMs)) run.ledger.giveUp(write);
+  site.install();
+  await operator.finish();
 }
 
 export async function resizeTo(operator: Operator<MemberSite>, size: number): Promise<void> {

@@ -1,9 +1,11 @@
 /** What goes wrong while the operator works. No fault destroys data. */
+
 import type { Random } from '@quorate/core';
 import { noEtcdFaults, oneOf, type Process, usualEtcdFaults } from '@quorate/simulation/internal';
+import { isStore, type Way } from './plan.ts';
 import type { Run } from './run.ts';
 import type { Server } from './server.ts';
-import { MemberSite, type Site, type Way } from './site.ts';
+import { MemberSite, type Site } from './site.ts';
 
 interface Strike {
   readonly run: Run;
@@ -120,6 +122,37 @@ export const strikes = {
     world.etcd.isDown = true;
     return { what: 'etcd is down', end: () => void Object.assign(world.etcd, { isDown: false }) };
   },
+  refusedByPostgres({ run: { world }, target: { name, process } }) {
+    if (process === undefined) return undefined;
+    world.postgres.refused.add(process.name);
+    return {
+      what: `${name} cannot reach PostgreSQL`,
+      end: () => void world.postgres.refused.delete(process.name),
+    };
+  },
+  lossyPostgres({ run: { world } }) {
+    world.postgres.resetChance = 0.05;
+    return {
+      what: 'connections to PostgreSQL are reset',
+      end: () => void Object.assign(world.postgres, { resetChance: 0 }),
+    };
+  },
+  postgresAtLimit({ run: { world } }) {
+    world.postgres.isAtLimit = true;
+    return {
+      what: 'PostgreSQL accepts no more connections',
+      end: () => void Object.assign(world.postgres, { isAtLimit: false }),
+    };
+  },
+  postgresOutage({ run: { world } }) {
+    world.postgres.isDown = true;
+    world.postgres.restart();
+    return { what: 'PostgreSQL is down', end: () => void Object.assign(world.postgres, { isDown: false }) };
+  },
+  postgresFailOver({ run: { world } }) {
+    world.postgres.failOver();
+    return { what: 'PostgreSQL fails over to a standby that has every commit' };
+  },
 } satisfies Record<string, (strike: Strike) => Fault | undefined>;
 
 const everywhere = ['kill', 'power', 'pause', 'thread', 'memory'] as const;
@@ -128,6 +161,15 @@ const kindsByWay: Record<Way, readonly (keyof typeof strikes)[]> = {
   'shared-directory': [...everywhere, 'kill'],
   machines: [...everywhere, 'oneWay', 'oneWay', 'oneWay', 'isolation', 'blockedPort'],
   etcd: [...everywhere, 'deafToEtcd', 'lossyEtcd', 'lossyEtcd', 'etcdOutage'],
+  postgres: [
+    ...everywhere,
+    'refusedByPostgres',
+    'lossyPostgres',
+    'lossyPostgres',
+    'postgresAtLimit',
+    'postgresOutage',
+    'postgresFailOver',
+  ],
 };
 
 /** A link is given up after two election timeouts of silence, and the members then tell each other. */
@@ -200,7 +242,7 @@ export class Faults {
   #setClock(random: Random): void {
     const site = this.#site;
     const { run } = site;
-    const clocks = site.servers.filter((server) => site.way === 'etcd' || isMember(site, server));
+    const clocks = site.servers.filter((server) => isStore(site.way) || isMember(site, server));
     if (clocks.length < 3 || this.#wrongClock !== undefined) return;
     const hours = oneOf(random, [-1, 1, 24]);
     const wrong = { server: oneOf(random, site.servers), offsetMs: hours * 3_600_000 };

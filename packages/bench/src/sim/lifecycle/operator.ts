@@ -2,10 +2,12 @@
  * The operator believes what the product says. It repeats a command until that succeeds, and takes its next step as soon
  * as it has, or as soon as the health is `ok`.
  */
+
 import { messageOf, type Random, seededRandom } from '@quorate/core';
 import { oneOf } from '@quorate/simulation/internal';
 import type { App } from './app.ts';
 import { Faults } from './faults.ts';
+import { isStore } from './plan.ts';
 import { NotYet, type Run } from './run.ts';
 import type { Server } from './server.ts';
 import type { ClusterWork, Site } from './site.ts';
@@ -71,8 +73,8 @@ export class Operator<AnySite extends Site = Site> {
 
   async restart(server: Server, release: number): Promise<void> {
     const { run, site, faults } = this;
-    // On etcd only running instances compare their clocks, so a wrong one is one of two until this instance is back.
-    const areClocksTied = site.way === 'etcd' && faults.isClockAheadBesides(server);
+    // On a store only running instances compare their clocks, so a wrong one is one of two until this instance is back.
+    const areClocksTied = isStore(site.way) && faults.isClockAheadBesides(server);
     const stoppedMs = run.nowMs;
     await this.startWith(server, release);
     await this.#persist(`the readiness of ${server.name}`, () =>
@@ -91,7 +93,7 @@ export class Operator<AnySite extends Site = Site> {
   }
 
   async reconcile(): Promise<void> {
-    if (!this.run.hasBank) return;
+    if (!this.run.has('bank')) return;
     return this.withApp('counting the money', async (app) => app.services.bank?.reconcile());
   }
 

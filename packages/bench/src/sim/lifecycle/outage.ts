@@ -8,7 +8,7 @@ const failuresMax = 3;
 const message = 'a dependency of the handler is down';
 
 interface Circumstances {
-  readonly hasCatalog: boolean;
+  has(feature: 'catalog'): boolean;
   readonly guarantee: object | undefined;
   readonly nowMs: number;
 }
@@ -23,8 +23,8 @@ export class Outage {
 
   /** Handlers call this last, so that they fail with changes that have to be undone. */
   mayFail(handler: string): void {
-    const { hasCatalog, guarantee, nowMs } = this.#run;
-    if (!hasCatalog || guarantee !== undefined || nowMs % periodMs >= downMs) return;
+    const { guarantee, nowMs } = this.#run;
+    if (!this.#run.has('catalog') || guarantee !== undefined || nowMs % periodMs >= downMs) return;
     const failures = this.#failures.get(handler) ?? 0;
     if (failures === failuresMax) return;
     this.#failures.set(handler, failures + 1);

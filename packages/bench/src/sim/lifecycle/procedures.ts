@@ -1,10 +1,12 @@
 /** The procedures of the manual. Each begins when the health is `ok`. */
+
 import { CodedError, type Random } from '@quorate/core';
 import { Files, Kv } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import { App } from './app.ts';
 import type { MachinesSite } from './machines-site.ts';
 import type { Operator, Remedy } from './operator.ts';
+import { isStore } from './plan.ts';
 import { describeError, NotYet } from './run.ts';
 import type { MemberSite } from './site.ts';
 
@@ -65,9 +67,9 @@ export async function restoreBackup(operator: Operator): Promise<void> {
   site.install();
 }
 
-/** Processes that live for one round of calls, as those of cron do. On etcd, they are sometimes the only ones. */
+/** Processes that live for one round of calls, as those of cron do. On a store, they are sometimes the only ones. */
 export async function runScripts({ run, site, faults }: Operator): Promise<void> {
-  const isAlone = site.way === 'etcd' && run.random.chance(0.6);
+  const isAlone = isStore(site.way) && run.random.chance(0.6);
   if (isAlone) {
     await faults.calm();
     run.tell('all instances stop');

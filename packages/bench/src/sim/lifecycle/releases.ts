@@ -97,21 +97,21 @@ export function modulesOf(release: number, migrations: number, run: Run): Record
     [urlOf('catalog').href]: productsOf(migrations, run),
     [urlOf('reports').href]: reportsOf(run),
     [urlOf('list').href]: slowListOf(run),
-    [journal.href]: (run.hasSql ? sqlJournalOf : journalOf)(Math.max(1, release)),
+    [journal.href]: (run.has('sqlMachine') ? sqlJournalOf : journalOf)(Math.max(1, release)),
   };
 }
 
 export function machinesOf(
   release: number,
-  { hasCatalog, hasSlowWork }: Run,
+  run: Run,
 ): Pick<ClusterOptions, 'stateMachine' | 'stateMachines'> {
   return {
     stateMachines: {
       orders: urlOf('orders'),
       checking: urlOf('checking'),
       savings: urlOf('savings'),
-      ...(hasCatalog && { catalog: urlOf('catalog') }),
-      ...(hasSlowWork && { reports: urlOf('reports'), list: urlOf('list') }),
+      ...(run.has('catalog') && { catalog: urlOf('catalog') }),
+      ...(run.hasSlowWork && { reports: urlOf('reports'), list: urlOf('list') }),
     },
     ...(release > 0 && { stateMachine: journal }),
   };

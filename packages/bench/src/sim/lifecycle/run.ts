@@ -6,18 +6,18 @@ import { ExclusionMonitor } from '../../workloads/exclusion-monitor.ts';
 import { Ballast } from './ballast.ts';
 import { Ledger } from './ledger.ts';
 import { Outage } from './outage.ts';
+import type { Feature, Plan } from './plan.ts';
 import { WorkTime } from './work-time.ts';
 
 /** Far longer than any fault lasts, so whatever takes this long is stuck. */
 const patienceMs = 100_000;
 const pollMs = 250;
 
-type Features = Pick<Run, 'hasBank' | 'hasCatalog' | 'hasSlowWork'>;
-
 export class Run {
   readonly seed: number;
+  readonly plan: Plan;
   readonly world: World;
-  /** For the operator's plan. No draw depends on timing, so a seed keeps its plan when the product changes. */
+  /** For the operator's steps. No draw depends on timing, so a seed keeps its steps when the product changes. */
   readonly random: Random;
   /** For choices whose number and order depend on timing. */
   readonly noise: Random;
@@ -31,17 +31,6 @@ export class Run {
   /** The actors of the catalog for which code with a migration has run a handler. */
   readonly migrated = new Set<string>();
   readonly story: string[] = [];
-  /** Whether the app's own state machine keeps its state in SQLite. */
-  readonly hasSql: boolean;
-  readonly hasBank: boolean;
-  /** Whether the accounts of the bank also use collections. */
-  readonly hasHistory: boolean;
-  readonly hasCatalog: boolean;
-  readonly hasSlowWork: boolean;
-  /** Whether the app also makes transfers in SQL transactions. */
-  readonly hasSqlBank: boolean;
-  /** Whether some locks are held for longer than their lease, which makes a seed take longer. */
-  readonly holdsLong: boolean;
   /** Set while no call of the app may fail. */
   guarantee: { readonly when: string } | undefined;
   /** Set while some process may lack a migration that an actor has had. */
@@ -49,15 +38,9 @@ export class Run {
   /** When a member last crashed as a test of the health. */
   crashedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(seed: number, keepTrace: boolean, features: Features, timing: number) {
+  constructor(seed: number, plan: Plan, keepTrace: boolean, timing: number) {
     this.seed = seed;
-    this.hasBank = features.hasBank;
-    this.hasHistory = [15, 16, 17, 27, 28, 29, 30, 32, 33, 34, 35, 36].includes(seed % 37);
-    this.hasSql = seed % 5 === 1;
-    this.hasSqlBank = [17, 19, 20, 21].includes(seed % 23);
-    this.hasCatalog = features.hasCatalog;
-    this.hasSlowWork = features.hasSlowWork;
-    this.holdsLong = seed % 7 === 0;
+    this.plan = plan;
     this.world = new World({ seed: seed + timing, keepTrace });
     this.random = seededRandom(seed).fork('lifecycle');
     this.noise = this.world.random.fork('noise');
@@ -70,6 +53,14 @@ export class Run {
 
   get nowMs(): number {
     return this.world.time.nowMs;
+  }
+
+  get hasSlowWork(): boolean {
+    return this.plan.slowWork !== undefined;
+  }
+
+  has(feature: Feature): boolean {
+    return this.plan.features.includes(feature);
   }
 
   tell(line: string): void {

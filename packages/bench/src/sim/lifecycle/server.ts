@@ -32,7 +32,7 @@ interface Life {
 export function spawnRelease(run: Run, machine: Machine, settings: AppSettings): Process {
   return machine.spawn({
     modules: modulesOf(settings.release, settings.migrations, run),
-    services: run.hasSqlBank || run.hasSlowWork ? [...builtInServices, databaseService] : builtInServices,
+    services: run.has('sqlBank') || run.hasSlowWork ? [...builtInServices, databaseService] : builtInServices,
     weigh: run.ballast.weigh,
     onOutOfMemory: (node) => run.world.violated(`node ${node} has run out of memory`),
   });

@@ -4,12 +4,10 @@ import type { Cluster, ClusterOptions } from '@quorate/consensus';
 import { inspectDirectoryOn, type RecoveryPlan, recover } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { type Machine, networkedAlgorithm, oneOf, type Process } from '@quorate/simulation/internal';
+import type { Way } from './plan.ts';
 import { machinesOf } from './releases.ts';
 import { NotYet, type Run } from './run.ts';
 import { type Configuration, Server, type ServerParts, spawnRelease } from './server.ts';
-
-export const ways = ['one-process', 'shared-directory', 'machines', 'etcd'] as const;
-export type Way = (typeof ways)[number];
 
 export type ClusterWork = (cluster: Cluster, process: Process) => Promise<unknown>;
 
@@ -22,12 +20,12 @@ export abstract class Site {
   servers: Server[] = [];
   configuration: Configuration;
 
-  constructor(run: Run, way: Way) {
+  constructor(run: Run) {
     this.run = run;
-    this.way = way;
+    this.way = run.plan.way;
     this.terminal = run.world.machine('host');
     this.configuration = {
-      release: Math.min(1, run.random.below(run.hasSql ? 4 : 2)),
+      release: Math.min(1, run.random.below(run.has('sqlMachine') ? 4 : 2)),
       migrations: 0,
       shards: oneOf(run.random, [1, 1, 2, 3]),
       lostAfterMs: oneOf(run.random, [4_000, 30_000, 30_000]),
@@ -136,7 +134,7 @@ export abstract class Site {
   }
 }
 
-/** A site whose members the operator manages, which is any but one on etcd. */
+/** A site whose members the operator manages, which is any but one on a store. */
 export abstract class MemberSite extends Site {
   members: readonly string[];
   algorithm: string;
@@ -144,8 +142,8 @@ export abstract class MemberSite extends Site {
   protected readonly custom: Pick<ClusterOptions, 'protocols'>;
   #names = 0;
 
-  constructor(run: Run, way: Way, algorithm: string) {
-    super(run, way);
+  constructor(run: Run, algorithm: string) {
+    super(run);
     const { algorithm: key, ...custom } = networkedAlgorithm(algorithm);
     this.algorithm = String(key);
     this.custom = custom;

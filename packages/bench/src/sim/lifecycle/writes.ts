@@ -22,7 +22,7 @@ export interface Services {
   readonly bank: Bank | undefined;
   readonly sqlBank: SqlBank | undefined;
   readonly catalog: Catalog | undefined;
-  /** Undefined on etcd. */
+  /** Undefined on a store. */
   readonly files: Files | undefined;
 }
 
@@ -95,7 +95,7 @@ export const writeKinds = {
       const { verified, verdictNote } = run.holders.verdict();
       if (verified === false) throw new Error(verdictNote);
       try {
-        const holdMs = run.holdsLong && run.noise.chance(0.2) ? 4_000 : run.noise.below(400);
+        const holdMs = run.has('longLocks') && run.noise.chance(0.2) ? 4_000 : run.noise.below(400);
         await new Promise<void>((resolve) => process.clock.after(holdMs, resolve));
         await kv.transact((t) => t.put(id, true), { lock });
       } finally {
