@@ -31,7 +31,7 @@ export const scopes = {
     tests: ['consensus/test/replication/state/{session-*,replicated-state}.test.ts'],
   },
   core: {
-    mutate: ['core/src/actor/{actor-cell,supervision}.ts'],
+    mutate: ['core/src/actor/{actor-cell,life,stop,supervision}.ts'],
     tests: ['core/test/actor/*.test.ts', 'simulation/test/actors/*.test.ts'],
     except: ['mailbox.test', 'short-lived.test', 'large messages', 'ten thousand'],
     env: { QUORATE_ACTOR_SEEDS: '1-6' },

@@ -1,20 +1,16 @@
 /**
  * A cell holds one actor on its node, from spawn to end, through any number of restarts.
  *
- * A *life* is one incarnation of the actor: it lasts from a call of the factory to the next failure or the end. The
- * behavior, timers, stash and work in progress belong to a life and end with it. A late result of an earlier life is
- * recognized by its number and ignored. The mailbox belongs to the cell and survives restarts.
- *
- * A message is in progress until its handler has returned and its promise, if any, has settled. A stop first closes the
- * mailbox, then waits for the work in progress, then stops the children, and then ends the cell.
+ * Each start begins a `Life`, and a late result of an earlier life is ignored. The mailbox belongs to the cell and survives
+ * restarts. A message is in progress until its handler has returned and its promise, if any, has settled. A `Stop` ends the
+ * cell when no work is left.
  */
 
 import type { NodeId } from '../brand.ts';
 import type { Timer } from '../clock.ts';
 import { CodedError, type ErrorData, errorToData, hasCode } from '../coded-error.ts';
-import { inTime } from '../deadline.ts';
 import { assertNever, invariant } from '../invariant.ts';
-import { type ActorContextHost, contextFor, type Letter, type LifeResources } from './actor-context.ts';
+import { type ActorContextHost, contextFor, type Letter } from './actor-context.ts';
 import { addressOf, nobody } from './address.ts';
 import { currentScope, inNeutralScope } from './async-scope.ts';
 import type { ActorDefinition, Behavior, Signal, SpawnOptions } from './behavior.ts';
@@ -22,9 +18,11 @@ import { Cleanup } from './cleanup.ts';
 import type { DeadLetter } from './dead-letter.ts';
 import type { WatchAnswer } from './death-watch.ts';
 import { asRejection, errorOfBystander, errorOfHandler, rejectionOf } from './handler-errors.ts';
+import { isThenable, Life } from './life.ts';
 import { Mailbox } from './mailbox.ts';
+import { Stop } from './stop.ts';
 import { type RestartPolicy, Supervisor } from './supervision.ts';
-import { type Work, WorkInProgress } from './work-in-progress.ts';
+import type { Work } from './work-in-progress.ts';
 
 export type CellState = 'starting' | 'running' | 'backing-off' | 'stopped';
 
@@ -57,9 +55,6 @@ export type Membership = 'founding' | 'returning';
 /** It rides out an outage of about a minute. It limits only failures of the factory and of callbacks; see `#threw`. */
 const memberPolicy: RestartPolicy = { max: 60, withinMs: 10_000 };
 
-/** How long a stop waits for callbacks that run beside messages. One may be a loop that only `stopped` ends. */
-const callbackGraceMs = 1_000;
-
 export class Cell {
   readonly name: string;
   readonly definition: ActorDefinition;
@@ -87,25 +82,14 @@ export class Cell {
   onEnding: (() => void) | undefined;
   /** @internal */
   dispatcher: Dispatcher | undefined;
-  #life = 0;
-  #behavior: Behavior<unknown, unknown> | undefined;
-  #resources: LifeResources | undefined;
-  /** Set while a factory runs. If its life ends meanwhile, this resolves with the behavior that it returns. */
-  #making: Promise<Behavior<unknown, unknown> | undefined> | undefined;
-  readonly #inProgress = new WorkInProgress();
-  /** The timers of a sequential actor that have fired and wait for their turn. */
-  readonly #dueTimers: (() => unknown)[] = [];
+  /** Undefined before the first start, between two lives, and after the end. */
+  #life: Life | undefined;
+  #hasLived = false;
+  #stop: Stop | undefined;
   /** The messages that have waited for an async timer precede the next one, or a slow periodic timer would starve them. */
   #lettersBeforeTimers = 0;
-  /** Whether the actor has stopped itself, so that even the messages in its mailbox are not handled. */
-  #skipsLetters = false;
-  #stopsChildren = false;
-  #stopDueMs = Infinity;
-  #backOff: Timer | undefined;
-  #restartAtMs = 0;
-  #leftCallbacks: readonly unknown[] = [];
-  #stopDeadline: Timer | undefined;
-  #callbackGrace: Timer | undefined;
+  /** The pause before the latest restart. */
+  #backOff: { readonly timer: Timer; readonly dueMs: number } | undefined;
   #settleStarted: { resolve(): void; reject(error: unknown): void } | undefined;
   /** Resolves when the factory has succeeded for the first time; rejects if the cell ends before. */
   readonly started: Promise<void>;
@@ -178,41 +162,28 @@ export class Cell {
 
   start(): void {
     inNeutralScope(() => {
-      const life = ++this.#life;
       this.state = 'starting';
-      const resources = contextFor(this, this.#host);
-      this.#resources = resources;
-      // The life can end before even a plain factory returns, because a child may escalate.
-      let hand: (behavior?: Behavior<unknown, unknown>) => void;
-      this.#making = new Promise((resolve) => {
-        hand = resolve;
-      });
-      const run = (behavior: Behavior<unknown, unknown>): void =>
-        life === this.#life ? this.#run(behavior) : hand(behavior);
-      const fail = (error: unknown): void => {
-        if (life === this.#life) this.#making = undefined;
-        else hand();
-        this.#failIn(life, error);
-      };
-      try {
-        const made = this.definition.factory(resources.context);
-        if (isThenable(made)) made.then(run, fail);
-        else run(made);
-      } catch (error) {
-        fail(error);
-      }
+      this.#hasLived = true;
+      const life = new Life(contextFor(this, this.#host));
+      this.#life = life;
+      life.begin(
+        this.definition,
+        (behavior) => this.#run(life, behavior),
+        (error) => this.#failIn(life, error),
+      );
     });
   }
 
   /** Handles the next task or message. Returns whether there was one. */
   work(): boolean {
-    if (this.state !== 'running' || this.#isBusy) return false;
-    const task = this.mailbox.takeTask() ?? (this.#mayRunTimer ? this.#dueTimers.shift() : undefined);
-    if (task !== undefined) this.#guard(task);
+    const life = this.#life;
+    if (life === undefined || !this.#isFree(life)) return false;
+    const task = this.mailbox.takeTask() ?? (this.#mayRunTimer(life) ? life.dueTimers.shift() : undefined);
+    if (task !== undefined) this.#guard(life, task);
     else {
       const letter = this.#mayTakeLetter ? this.mailbox.take() : undefined;
       if (letter === undefined) return false;
-      this.#open(letter);
+      this.#open(life, letter);
     }
     if (this.isEnding) this.#continueStop();
     return true;
@@ -220,8 +191,9 @@ export class Cell {
 
   /** Whether `work` would handle something. */
   get hasWork(): boolean {
-    if (this.state !== 'running' || this.#isBusy) return false;
-    return this.mailbox.hasTasks || this.#dueTimers.length > 0 || this.#mayTakeLetter;
+    const life = this.#life;
+    if (life === undefined || !this.#isFree(life)) return false;
+    return this.mailbox.hasTasks || life.dueTimers.length > 0 || this.#mayTakeLetter;
   }
 
   /** @internal Asks for a turn if there is work. */
@@ -230,36 +202,36 @@ export class Cell {
   }
 
   /** A sequential actor waits for its promise, so it handles nothing else. */
-  get #isBusy(): boolean {
-    return this.#isSequential && this.#inProgress.size > 0;
+  #isFree(life: Life): boolean {
+    return this.state === 'running' && !(this.#isSequential && life.inProgress.size > 0);
   }
 
   get #mayTakeLetter(): boolean {
     return this.mailbox.depth > 0 && (this.dispatcher === undefined || this.dispatcher.hasRoom);
   }
 
-  get #mayRunTimer(): boolean {
-    return this.#dueTimers.length > 0 && (this.#lettersBeforeTimers === 0 || this.mailbox.isEmpty);
+  #mayRunTimer(life: Life): boolean {
+    return life.dueTimers.length > 0 && (this.#lettersBeforeTimers === 0 || this.mailbox.isEmpty);
   }
 
   /**
    * Whether a stop has finished the work that it found. Timers run until then, because that work may wait for
    * them, and not afterwards, because they could keep the actor busy forever.
    */
-  get #isWindingDown(): boolean {
-    return this.isEnding && this.mailbox.depth === 0 && this.#inProgress.hasOnlyLate;
+  #isWindingDown(life: Life): boolean {
+    return this.isEnding && this.mailbox.depth === 0 && life.inProgress.hasOnlyLate;
   }
 
   /** @internal Whether the current life watches the actor at `address`. */
   isWatching(address: string): boolean {
-    return this.#resources?.watches.has(address) === true;
+    return this.#life?.resources.watches.has(address) === true;
   }
 
   /** @param answer identifies the watch that a signal from another node ends */
   signal(signal: Signal, answer?: WatchAnswer): void {
     const isWanted =
-      signal.type === 'terminated' ? this.#resources?.watches.end(signal.address, answer) : () => true;
-    if (isWanted !== undefined) this.#enqueue(() => isWanted() && this.#behavior?.signal?.(signal));
+      signal.type === 'terminated' ? this.#life?.resources.watches.end(signal.address, answer) : () => true;
+    if (isWanted !== undefined) this.#enqueue(() => isWanted() && this.#life?.behavior?.signal?.(signal));
   }
 
   /** Adds a letter to the mailbox. Returns the letter that is lost because it is full, if any. */
@@ -273,7 +245,8 @@ export class Cell {
       return undefined;
     }
     // A pool's free slots count as room.
-    while (this.dispatcher !== undefined && this.#mayTakeLetter) this.#open(this.mailbox.take() as Letter);
+    while (this.dispatcher !== undefined && this.#life !== undefined && this.#mayTakeLetter)
+      this.#open(this.#life, this.mailbox.take() as Letter);
     const displaced = this.mailbox.offer(letter);
     if (displaced?.notice === undefined) return displaced;
     // It was the oldest letter, so it is still in order as a task, which cannot be dropped.
@@ -285,15 +258,16 @@ export class Cell {
   guestLeft(guest: NodeId): void {
     for (const sender of this.toldOverloaded)
       if (sender.startsWith(`${guest}/`)) this.toldOverloaded.delete(sender);
-    if (this.state === 'running' && this.#behavior?.guestLeft === undefined) return;
-    this.#afterLetters(() => this.#behavior?.guestLeft?.(guest));
+    if (this.state === 'running' && this.#life?.behavior?.guestLeft === undefined) return;
+    this.#afterLetters(() => this.#life?.behavior?.guestLeft?.(guest));
   }
 
   /** @internal Resolves when the messages that wait or are in progress now have been handled. */
   caughtUp(): Promise<void> {
     if (this.isEnding && this.mailbox.depth > 0) return this.ended;
     const caughtUp = new Promise<void>((resolve) => {
-      const whenAnswered = (): void => this.#inProgress.whenAnswered(resolve);
+      const whenAnswered = (): void =>
+        this.#life === undefined ? resolve() : this.#life.inProgress.whenAnswered(resolve);
       if (this.mailbox.depth === 0) whenAnswered();
       else this.#afterLetters(whenAnswered);
     });
@@ -302,19 +276,20 @@ export class Cell {
 
   /** Runs `task` once the actor is idle, and treats an error or a rejection as a failure of the actor. */
   perform(task: () => void): void {
-    if (this.state === 'stopped' || (this.state === 'running' && this.#isWindingDown)) return;
+    const life = this.#life;
+    if (life === undefined || (this.state === 'running' && this.#isWindingDown(life))) return;
     if (this.state !== 'running') {
-      if (this.#isSequential) this.#dueTimers.push(task);
+      if (this.#isSequential) life.dueTimers.push(task);
       else this.#enqueue(task);
     } else if (this.#isSequential) {
-      this.#dueTimers.push(task);
+      life.dueTimers.push(task);
       this.#host.ready(this);
-    } else if (this.#host.isStandalone) inNeutralScope(() => this.#guard(task));
-    else this.#guard(task);
+    } else if (this.#host.isStandalone) inNeutralScope(() => this.#guard(life, task));
+    else this.#guard(life, task);
   }
 
   stash(): void {
-    const resources = this.#resources;
+    const resources = this.#life?.resources;
     invariant(
       resources?.current !== undefined,
       'stash() is for the message that receive is handling, and must be called before any await',
@@ -328,14 +303,14 @@ export class Cell {
   }
 
   unstashAll(): void {
-    if (this.#skipsLetters) return;
-    this.mailbox.putBack(this.#resources?.stashed.splice(0) ?? []);
+    if (this.#stop?.skipsLetters) return;
+    this.mailbox.putBack(this.#life?.resources.stashed.splice(0) ?? []);
     this.wake();
   }
 
   /** @internal Ends a message that was dispatched. Returns false if it has been reported already, at the cell's end. */
   finish(work: Work): boolean {
-    const wasOpen = this.#inProgress.end(work);
+    const wasOpen = this.#life?.inProgress.end(work) === true;
     this.#continueStopSoon();
     this.wake();
     return wasOpen;
@@ -355,7 +330,7 @@ export class Cell {
 
   /** Ends the actor after the messages that are in progress. */
   stopSoon(): void {
-    this.#skipsLetters = true;
+    this.#ensureStop().skipsLetters = true;
     this.stop();
     this.#turnAwayAll();
   }
@@ -364,19 +339,25 @@ export class Cell {
   stop(withinMs = this.#host.stopTimeoutMs): void {
     if (this.state === 'stopped') return;
     this.#markEnding();
-    const { clock } = this.#host;
-    const dueMs = clock.nowMs() + withinMs;
-    if (dueMs >= this.#stopDueMs) return;
-    this.#stopDueMs = dueMs;
-    this.#stopDeadline?.cancel();
-    this.#stopDeadline = clock.after(withinMs, () => this.#cutOff());
+    if (!this.#ensureStop().limitTo(withinMs)) return;
     if (this.state === 'running') this.#continueStopSoon();
     else this.#continueStop();
   }
 
   /** @internal The time that a stop has left. */
   get stopMsLeft(): number {
-    return Math.min(this.#host.stopTimeoutMs, Math.max(0, this.#stopDueMs - this.#host.clock.nowMs()));
+    return this.#stop?.msLeft ?? this.#host.stopTimeoutMs;
+  }
+
+  #ensureStop(): Stop {
+    this.#stop ??= new Stop({
+      host: this.#host,
+      cell: this,
+      isSequential: this.#isSequential,
+      cutOff: () => this.#cutOff(),
+      warnOfCutOff: (count) => this.#warnOfCutOff(count),
+    });
+    return this.#stop;
   }
 
   /** The caller may be a handler of this actor, so the stop continues after a task in its next turn. */
@@ -385,25 +366,7 @@ export class Cell {
   }
 
   #continueStop(): void {
-    if (this.state === 'stopped' || this.mailbox.depth > 0) return;
-    if (this.#inProgress.size > 0) {
-      if (this.#isSequential || this.#inProgress.hasLetters) return;
-      this.#callbackGrace ??= this.#host.clock.after(callbackGraceMs, () => this.#leaveCallbacks());
-      return;
-    }
-    // A factory that is running is work in progress too.
-    if (this.state === 'starting' && this.#resources !== undefined) return;
-    if (this.children.size === 0) this.end('stopped', undefined);
-    else if (!this.#stopsChildren) {
-      this.#stopsChildren = true;
-      for (const child of [...this.children]) child.stop(this.stopMsLeft);
-    }
-  }
-
-  /** Continues the stop beside the callbacks. The thread and a successor still wait for them, after `stopped`. */
-  #leaveCallbacks(): void {
-    this.#leftCallbacks = this.#inProgress.takeAll().map(({ promise }) => promise);
-    this.#continueStop();
+    if (this.state !== 'stopped') this.#stop?.advance(this.#life);
   }
 
   #warnOfCutOff(count: number): void {
@@ -414,7 +377,7 @@ export class Cell {
   #cutOff(): void {
     for (const child of [...this.children]) child.#cutOff();
     if (this.state === 'stopped') return;
-    this.#warnOfCutOff(this.#inProgress.size + (this.state === 'starting' ? 1 : 0));
+    this.#warnOfCutOff((this.#life?.inProgress.size ?? 0) + (this.state === 'starting' ? 1 : 0));
     this.end('stopped', undefined);
   }
 
@@ -429,23 +392,15 @@ export class Cell {
     if (this.state === 'stopped') return;
     this.#markEnding();
     this.state = 'stopped';
-    const hasStarted = this.#life > 0;
     const stopped = new CodedError('ERR_STOPPED', `actor ${this.name} has ${reason}`);
     this.#endLife(() => errorToData(stopped));
-    this.#backOff?.cancel();
-    this.#stopDeadline?.cancel();
-    const left = this.#leftCallbacks;
-    if (left.length > 0) {
-      const settled = Promise.allSettled(left).then(() => {});
-      this.cleanup.waitFor(
-        inTime(this.#host.clock, this.stopMsLeft, settled, () => this.#warnOfCutOff(left.length)),
-      );
-    }
+    this.#backOff?.timer.cancel();
+    this.#stop?.actorEnded();
     this.#turnAwayAll(reason);
     const { parent } = this;
     parent?.children.delete(this);
     // A cell that never started only waits for its predecessor, which may in turn wait for this parent.
-    if (hasStarted) parent?.cleanup.include(this.cleanup);
+    if (this.#hasLived) parent?.cleanup.include(this.cleanup);
     this.#settleStarted?.reject(error ?? stopped);
     this.#tellEnded?.();
     this.#host.ended(this, reason, error);
@@ -471,7 +426,7 @@ export class Cell {
 
   /** Another member may take the message, and the pool leaves this one alone until its restart is due. */
   #returnToPool(letter: Letter): void {
-    const details = { backInMs: Math.max(0, this.#restartAtMs - this.#host.clock.nowMs()) };
+    const details = { backInMs: Math.max(0, (this.#backOff?.dueMs ?? 0) - this.#host.clock.nowMs()) };
     this.#host.refuse(letter, this.name, {
       code: 'ERR_DEAD_LETTER',
       message: `actor ${this.name} is restarting`,
@@ -479,8 +434,7 @@ export class Cell {
     });
   }
 
-  #run(behavior: Behavior<unknown, unknown>): void {
-    this.#making = undefined;
+  #run(life: Life, behavior: Behavior<unknown, unknown>): void {
     if (typeof behavior?.receive !== 'function') {
       this.#fail(
         new CodedError(
@@ -490,7 +444,7 @@ export class Cell {
       );
       return;
     }
-    this.#behavior = behavior;
+    life.behavior = behavior;
     this.state = 'running';
     this.#supervisor.started();
     this.#membership &&= 'returning';
@@ -513,8 +467,7 @@ export class Cell {
   }
 
   /** Supervises a callback other than `receive`. */
-  #guard(task: () => unknown): void {
-    const life = this.#life;
+  #guard(life: Life, task: () => unknown): void {
     const isLate = this.isEnding;
     try {
       const result = this.#host.isStandalone ? currentScope().runInAsyncScope(task) : task();
@@ -528,20 +481,19 @@ export class Cell {
     }
   }
 
-  #open(letter: Letter): void {
+  #open(life: Life, letter: Letter): void {
     if (this.#lettersBeforeTimers > 0) this.#lettersBeforeTimers--;
     if (this.toldOverloaded.size > 0 && this.mailbox.depth * 2 <= this.mailbox.capacity)
       this.toldOverloaded.clear();
-    if (letter.notice !== undefined) this.#guard(letter.notice);
-    else if (this.dispatcher !== undefined) this.dispatcher.dispatch(letter, this.#inProgress.begin(letter));
-    else if (!this.#host.isStandalone) this.#handle(letter);
-    else (letter.scope ?? currentScope()).runInAsyncScope(this.#handle, this, letter);
+    if (letter.notice !== undefined) this.#guard(life, letter.notice);
+    else if (this.dispatcher !== undefined) this.dispatcher.dispatch(letter, life.inProgress.begin(letter));
+    else if (!this.#host.isStandalone) this.#handle(life, letter);
+    else (letter.scope ?? currentScope()).runInAsyncScope(this.#handle, this, life, letter);
   }
 
-  #handle(letter: Letter): void {
-    const resources = this.#resources;
-    const behavior = this.#behavior;
-    invariant(resources !== undefined && behavior !== undefined, 'a running actor has a behavior');
+  #handle(life: Life, letter: Letter): void {
+    const { resources, behavior } = life;
+    invariant(behavior !== undefined, 'a running actor has a behavior');
     let { message } = letter;
     if (this.definition.options.accepts !== undefined) {
       try {
@@ -551,7 +503,6 @@ export class Cell {
         return;
       }
     }
-    const life = this.#life;
     resources.current = letter;
     let answer: unknown;
     let isAsync: boolean;
@@ -591,7 +542,7 @@ export class Cell {
   }
 
   #await(
-    life: number,
+    life: Life,
     letter: Letter | undefined,
     isLate: boolean,
     result: unknown,
@@ -599,17 +550,17 @@ export class Cell {
     rejected: (error: unknown) => void,
   ): void {
     const promise = Promise.resolve(result);
-    const work = life === this.#life ? this.#inProgress.begin(letter, promise, isLate) : undefined;
+    const work = life === this.#life ? life.inProgress.begin(letter, promise, isLate) : undefined;
     if (this.#host.isStandalone) this.#host.handlerWaits();
     promise.then(
-      (value) => this.#settled(work, resolved, value),
-      (error: unknown) => this.#settled(work, rejected, error) || this.#failIn(life, error),
+      (value) => this.#settled(life, work, resolved, value),
+      (error: unknown) => this.#settled(life, work, rejected, error) || this.#failIn(life, error),
     );
   }
 
   /** Returns false if the life has ended meanwhile. */
-  #settled(work: Work | undefined, then: (outcome: unknown) => void, outcome: unknown): boolean {
-    if (work === undefined || !this.#inProgress.end(work)) return false;
+  #settled(life: Life, work: Work | undefined, then: (outcome: unknown) => void, outcome: unknown): boolean {
+    if (work === undefined || !life.inProgress.end(work)) return false;
     then(outcome);
     if (this.isEnding && !this.mailbox.hasTasks) this.#continueStop();
     this.wake();
@@ -641,14 +592,14 @@ export class Cell {
 
   /** A message that still waits is withdrawn, or it would be handled after its sender was told of the error. */
   #threwAfterStash(letter: Letter, error: unknown): void {
-    const stashed = this.#resources?.stashed ?? [];
+    const stashed = this.#life?.resources.stashed ?? [];
     const at = stashed.lastIndexOf(letter);
     if (at >= 0) stashed.splice(at, 1);
     if (at >= 0 || this.mailbox.withdraw(letter)) this.#threw(letter, error);
     else this.#fail(error);
   }
 
-  #failIn(life: number, error: unknown): void {
+  #failIn(life: Life, error: unknown): void {
     if (life === this.#life) this.#fail(error);
     // The end of a life makes its calls fail with this code. A cluster reports its own failures.
     else if (this.#host.isStandalone && !hasCode(error, 'ERR_STOPPED')) {
@@ -664,14 +615,17 @@ export class Cell {
     this.#endLife(() => errorOfBystander(this.#address, error));
     // The app is waiting for the first start of a pool, and should get the error at once.
     const isNeeded =
-      this.#membership !== 'founding' && (!this.isEnding || (!this.#skipsLetters && this.mailbox.depth > 0));
+      this.#membership !== 'founding' &&
+      (!this.isEnding || (!this.#stop?.skipsLetters && this.mailbox.depth > 0));
     const verdict = judged.type === 'restart' && !isNeeded ? ({ type: 'stop' } as const) : judged;
     log.warn(`actor ${this.name} failed`, { error: errorToData(error), verdict: verdict.type });
     switch (verdict.type) {
       case 'restart':
         this.state = 'backing-off';
-        this.#backOff = clock.after(verdict.afterMs, () => void this.#restart());
-        this.#restartAtMs = clock.nowMs() + verdict.afterMs;
+        this.#backOff = {
+          timer: clock.after(verdict.afterMs, () => void this.#restart()),
+          dueMs: clock.nowMs() + verdict.afterMs,
+        };
         // A member that is stopping has to handle them itself, because its pool may be stopping too.
         if (this.#hasPool && !this.isEnding)
           for (const letter of this.mailbox.takeAll(({ pooled }) => pooled !== undefined))
@@ -698,37 +652,27 @@ export class Cell {
   }
 
   async #restart(): Promise<void> {
-    const life = this.#life;
+    const backOff = this.#backOff;
     for (let closed: Promise<void> | undefined; closed !== this.closed; ) {
       closed = this.closed;
       await closed;
     }
-    if (life !== this.#life || this.state !== 'backing-off') return;
+    if (backOff !== this.#backOff || this.state !== 'backing-off') return;
     this.restarts++;
     this.start();
   }
 
   /** Ends the current life: its children, timers, watches and work in progress, and then the behavior. */
   #endLife(errorOfAsks: () => ErrorData): void {
-    this.#life++;
-    const behavior = this.#behavior;
-    const resources = this.#resources;
-    this.#behavior = undefined;
-    this.#resources = undefined;
-    this.#dueTimers.length = 0;
-    this.#stopsChildren = false;
-    this.#callbackGrace?.cancel();
-    this.#callbackGrace = undefined;
+    const life = this.#life;
+    this.#life = undefined;
+    this.#stop?.lifeEnded();
     for (const child of [...this.children]) child.end('stopped', undefined);
-    const open = this.#inProgress.takeAll().flatMap(({ letter }) => letter ?? []);
-    if (resources !== undefined) {
-      if (resources.current !== undefined) open.push(resources.current);
-      resources.current = undefined;
-      this.mailbox.putBack(resources.stashed.splice(0));
-      resources.release();
-    }
+    if (life === undefined) return;
+    const { interrupted, stashed } = life.end();
+    this.mailbox.putBack(stashed);
     let error: ErrorData | undefined;
-    for (const letter of open) {
+    for (const letter of interrupted) {
       if (letter.ask === 0 || letter.pooled === 'tell') {
         this.#answer(letter, undefined);
         // A cluster repeats its own messages, and a pool learns the fate of each from its member.
@@ -739,12 +683,6 @@ export class Cell {
         this.#host.refuse(letter, this.name, error);
       }
     }
-    if (this.#making === undefined) this.cleanup.add(behavior);
-    else this.cleanup.addWhenMade(this.#making, this.stopMsLeft);
-    this.#making = undefined;
+    life.leaveTo(this.cleanup, this.stopMsLeft);
   }
-}
-
-function isThenable<T>(value: T | PromiseLike<T>): value is PromiseLike<T> & Promise<T> {
-  return typeof value === 'object' && value !== null && typeof (value as PromiseLike<T>).then === 'function';
 }
