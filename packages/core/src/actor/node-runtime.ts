@@ -2,43 +2,37 @@
  * The runtime of a node: its actors, its links, and the turns in which the actors work.
  *
  * The same class runs in a worker, in the app's thread and in the simulator. Only the clock, the randomness and the
- * links differ, and it knows nothing of threads.
+ * links differ, and it knows nothing of threads. It owns the links and sends messages. `CellTable` has the actors, `Arrivals`
+ * delivers to them, and `WatchExchange` reports their ends.
  */
 
 import type { NodeId } from '../brand.ts';
 import { callApart } from '../call-apart.ts';
 import type { Clock } from '../clock.ts';
-import {
-  CodedError,
-  type ErrorData,
-  errorFromData,
-  errorToData,
-  optionInvalid,
-  plainErrorData,
-} from '../coded-error.ts';
+import { CodedError, type ErrorData, errorToData } from '../coded-error.ts';
 import type { Link, SignsOfLife } from '../link/link.ts';
 import type { Delivery, Pacing } from '../link/paced-link.ts';
 import { type Log, logApart, silentLog } from '../log.ts';
 import type { Random } from '../random.ts';
 import { type Envelope, kinds } from '../wire/envelope.ts';
-import { readErrorData } from '../wire/error-data.ts';
 import { plainMessages, typedMessages } from '../wire/frame.ts';
-import { Cell, type CellHost, type CellState, type Membership } from './actor-cell.ts';
+import type { Cell, CellHost, CellState, Membership } from './actor-cell.ts';
 import type { Letter, StandIn } from './actor-context.ts';
 import type { ActorRef, AskOptions, Courier } from './actor-ref.ts';
 import { BoundRef } from './actor-ref.ts';
-import { type Address, addressOf, checkName, nameLengthMax, nobody, parseAddress } from './address.ts';
+import { type Address, addressOf, checkName, nobody, parseAddress } from './address.ts';
+import { Arrivals, nobodyAt } from './arrivals.ts';
 import { AskTable } from './ask-table.ts';
 import { currentScope } from './async-scope.ts';
-import { type ActorDefinition, isActorDefinition, type SpawnOptions } from './behavior.ts';
+import type { ActorDefinition, SpawnOptions } from './behavior.ts';
+import { CellTable } from './cell-table.ts';
 import type { DeadLetter } from './dead-letter.ts';
-import { DeathWatch, type Party, type Watcher } from './death-watch.ts';
+import type { Party } from './death-watch.ts';
 import { asFailedAsk } from './handler-errors.ts';
-import { checkMailboxOptions } from './mailbox.ts';
-import { type Warn, warnOfSpawnOptions, warnOfUnknown } from './option-warnings.ts';
+import { type Warn, warnOfUnknown } from './option-warnings.ts';
 import { type PeerCounters, Router, type RouterEvents } from './router.ts';
-import { checkRestartPolicy } from './supervision.ts';
 import { type NodeLimits, TurnQueue } from './turn-queue.ts';
+import { WatchExchange } from './watch-exchange.ts';
 
 /** The failure of an actor. */
 export interface ActorFailure {
@@ -104,23 +98,15 @@ export class NodeRuntime implements Courier, CellHost {
   /** @internal */
   standIn: StandIn | undefined;
   readonly #options: NodeRuntimeOptions;
-  /** The actors that messages can reach. */
-  readonly #cells = new Map<string, Cell>();
-  /** Also those that have ended or lost their name, until they have released their resources. */
-  readonly #present = new Set<Cell>();
-  /** Among these, the latest of each name. */
-  readonly #holders = new Map<string, Cell>();
+  readonly #cells: CellTable;
   readonly #asks: AskTable;
-  readonly #deathWatch = new DeathWatch();
+  readonly #watches: WatchExchange;
+  readonly #arrivals: Arrivals;
   readonly #router: Router;
   readonly #turns: TurnQueue;
   readonly #warn: Warn;
-  /** Whether all actors were told to stop. One that started later would be ended in the middle of its work. */
-  #isStopping = false;
   #isStopped = false;
-  #lastNameNumber = 0;
   #lastWatchRequest = 0;
-  #deadLetters = 0;
   #framesInvalid = 0;
 
   constructor(options: NodeRuntimeOptions) {
@@ -136,7 +122,7 @@ export class NodeRuntime implements Courier, CellHost {
     this.#warn = (line) => callApart(options.onWarning ?? this.log.warn, line);
     this.#turns = new TurnQueue(this.clock, options.limits ?? {}, () => this.#router.flush());
     const events: RouterEvents = {
-      onEnvelope: (peer, envelope, isFromGuest) => this.#open(peer, envelope, isFromGuest),
+      onEnvelope: (peer, envelope, isFromGuest) => this.#arrivals.open(peer, envelope, isFromGuest),
       onPosted: () => this.#turns.schedule(),
       onFrameInvalid: (peer, error) => {
         this.#framesInvalid++;
@@ -145,6 +131,16 @@ export class NodeRuntime implements Courier, CellHost {
       },
     };
     this.#router = new Router(events, this.isStandalone ? typedMessages : plainMessages);
+    this.#cells = new CellTable(this, this.#warn, (name, reason) => this.#watches.tellWatchers(name, reason));
+    this.#watches = new WatchExchange(this.node, this.#cells.reachable, this.#router);
+    this.#arrivals = new Arrivals({
+      host: this,
+      cells: this.#cells.reachable,
+      asks: this.#asks,
+      watches: this.#watches,
+      router: this.#router,
+      onDeadLetter: options.onDeadLetter,
+    });
   }
 
   /** Connects `link` to `peer`, which is in this incarnation. An earlier link to it is detached first. */
@@ -174,11 +170,8 @@ export class NodeRuntime implements Courier, CellHost {
     const incarnation = this.#router.detach(peer);
     if (incarnation === undefined) return;
     this.log.info(`link to ${peer} detached`, { reason, fate });
-    const end = fate === 'node-down' ? ({ reason: fate, incarnation } as const) : { reason: fate };
-    for (const { name, watcher } of this.#deathWatch.takeWatched(peer)) {
-      this.#cells.get(watcher)?.signal({ type: 'terminated', address: addressOf(peer, name), ...end });
-    }
-    if (isGuest) for (const cell of this.#cells.values()) cell.guestLeft(peer);
+    this.#watches.peerGone(peer, fate, incarnation);
+    if (isGuest) for (const cell of this.#cells.reachable.values()) cell.guestLeft(peer);
     this.#asks.failAll(peer, (address) => {
       const line = `ask of ${address}: its node is gone (${reason})`;
       return new CodedError('ERR_STOPPED', line, { node: peer, incarnation });
@@ -210,8 +203,8 @@ export class NodeRuntime implements Courier, CellHost {
 
   /** Resolves when the factory of `name` has succeeded; rejects if the actor has ended or is unknown. */
   async started(name: string): Promise<void> {
-    const cell = this.#cells.get(name);
-    if (cell === undefined) throw this.#nobodyAt(addressOf(this.node, name));
+    const cell = this.#cells.reachable.get(name);
+    if (cell === undefined) throw nobodyAt(addressOf(this.node, name));
     await cell.started;
   }
 
@@ -224,7 +217,7 @@ export class NodeRuntime implements Courier, CellHost {
   inspect(): NodeInspection {
     return {
       node: this.node,
-      actors: [...this.#cells.values()].map(({ name, state, mailbox, restarts }) => ({
+      actors: [...this.#cells.reachable.values()].map(({ name, state, mailbox, restarts }) => ({
         name,
         state,
         mailboxDepth: mailbox.depth,
@@ -234,14 +227,14 @@ export class NodeRuntime implements Courier, CellHost {
       peers: this.#router.peers().map((peer) => ({ peer, ...(this.#router.counters(peer) as PeerCounters) })),
       asksPending: this.#asks.size,
       messagesHandled: this.#turns.messagesHandled,
-      deadLetters: this.#deadLetters,
+      deadLetters: this.#arrivals.deadLetters,
       framesInvalid: this.#framesInvalid,
     };
   }
 
   /** @internal Resolves when the actors have handled the messages that they have now. */
-  async caughtUp(): Promise<void> {
-    await Promise.all([...this.#present].map((cell) => cell.caughtUp()));
+  caughtUp(): Promise<void> {
+    return this.#cells.caughtUp();
   }
 
   /** @internal Resolves when the messages that were sent to `peer` have arrived there, or the link is gone. */
@@ -259,21 +252,14 @@ export class NodeRuntime implements Courier, CellHost {
    * @internal Lets the actor `name`, or else every actor, handle its messages for at most `withinMs`. Resolves when it has
    * ended and released its resources.
    */
-  async stopActors(withinMs: number, name?: string): Promise<void> {
-    const named = name === undefined ? undefined : this.#holders.get(name);
-    if (name !== undefined && named === undefined) return;
-    if (name === undefined) this.#isStopping = true;
-    // A parent stops its children when it no longer needs them.
-    const cells =
-      named === undefined ? [...this.#present].filter(({ parent }) => parent === undefined) : [named];
-    for (const cell of cells) cell.stop(withinMs);
-    await Promise.all(cells.map((cell) => cell.gone()));
+  stopActors(withinMs: number, name?: string): Promise<void> {
+    return this.#cells.stop(withinMs, name);
   }
 
   /** Ends every actor at once, waits until they have released their resources, and closes the links. */
   async stop(): Promise<void> {
     if (this.#isStopped) return;
-    for (const cell of [...this.#present]) cell.end('stopped', undefined);
+    this.#cells.endAll();
     this.#isStopped = true;
     this.#turns.stop();
     this.#asks.failAll(undefined, (address) => {
@@ -281,19 +267,19 @@ export class NodeRuntime implements Courier, CellHost {
     });
     this.#router.flush();
     for (const peer of this.#router.peers()) this.#router.detach(peer);
-    await Promise.all([...this.#present].map((cell) => cell.closed));
+    await this.#cells.closed();
   }
 
   // --- Courier: what references need ---------------------------------------------------------------
 
   deliverTell(from: string, to: Party, message: unknown, delivery?: Delivery): void {
     if (to.node === this.node) {
-      this.#deliver(to.name, this.#localLetter(from, to.name, 0, message));
+      this.#arrivals.deliver(to.name, this.#localLetter(from, to.name, 0, message));
     } else if (
       this.#isStopped ||
       !this.#router.post(to.node, [kinds.tell, to.name, from, 0, message], delivery)
     ) {
-      this.#bury({ to, fromNode: this.node, fromName: from, reason: 'no-link', message });
+      this.#arrivals.bury({ to, fromNode: this.node, fromName: from, reason: 'no-link', message });
     }
   }
 
@@ -317,7 +303,7 @@ export class NodeRuntime implements Courier, CellHost {
       (ask) => {
         if (to.node !== this.node) return void this.#post(to, [kinds.ask, to.name, from, ask, message]);
         const letter = this.#localLetter(from, to.name, ask, message);
-        const cell = this.#deliver(to.name, letter);
+        const cell = this.#arrivals.deliver(to.name, letter);
         return cell?.dispatcher === undefined ? undefined : () => cell.withdraw(letter);
       },
       movedAtMs,
@@ -326,7 +312,7 @@ export class NodeRuntime implements Courier, CellHost {
 
   #localLetter(fromName: string, to: string, ask: number, message: unknown): Letter {
     // A pool's message is for another node, so it is fixed and checked now, like any other that is.
-    if (this.#cells.get(to)?.dispatcher !== undefined)
+    if (this.#cells.reachable.get(to)?.dispatcher !== undefined)
       return { fromNode: this.node, fromName, ask, message: this.#router.copyOf(message) };
     const scope = this.isStandalone ? currentScope() : undefined;
     return { fromNode: this.node, fromName, ask, message, scope };
@@ -380,46 +366,17 @@ export class NodeRuntime implements Courier, CellHost {
     options: SpawnOptions,
     membership?: Membership,
   ): Cell {
-    checkName('name', name);
-    if (this.#isStopped || (this.#isStopping && parent === undefined))
-      throw new CodedError('ERR_STOPPED', `spawn ${name}: node ${this.node} has stopped`);
-    if (!isActorDefinition(definition)) {
-      throw new CodedError('ERR_MODULE_INVALID', `spawn ${name}: not made by defineActor`);
-    }
-    const predecessor = this.#holders.get(name);
-    // An actor ends after its descendants, so none of them can be its successor.
-    if (predecessor !== undefined && (!predecessor.isEnding || parent?.isWithin(predecessor)))
-      throw optionInvalid('name', name, `a name not in use on node ${this.node}`);
-    if (options.mailbox !== undefined) checkMailboxOptions(options.mailbox);
-    if (options.restart !== undefined) checkRestartPolicy(options.restart);
-    warnOfSpawnOptions(this.#warn, addressOf(this.node, name), definition, options);
-    // Watches are kept by name, so those of an actor that is stopping end when it loses its name.
-    if (this.#cells.has(name)) this.#tellWatchers(name, 'stopped');
-    const cell = new Cell(this, name, definition, options, parent, membership);
-    this.#cells.set(name, cell);
-    this.#holders.set(name, cell);
-    this.#present.add(cell);
-    parent?.children.add(cell);
-    if (predecessor === undefined || predecessor.isGone) cell.start();
-    else cell.startAfter(predecessor);
-    return cell;
+    return this.#cells.spawn(parent, name, definition, options, membership);
   }
 
   /** @internal */
   nameUnder(parent: string): string {
-    while (true) {
-      const suffix = `~${++this.#lastNameNumber}`;
-      const name = parent.slice(0, nameLengthMax - suffix.length) + suffix;
-      if (!this.#holders.has(name)) return name;
-    }
+    return this.#cells.nameUnder(parent);
   }
 
   /** @internal */
   stopChild(parent: Cell, { node, name }: Party): Promise<void> {
-    const holder = this.#holders.get(name);
-    if (node === this.node && (holder === undefined || holder.parent === parent))
-      return this.stopActors(this.stopTimeoutMs, name);
-    throw optionInvalid('child', addressOf(node, name), `a child of ${addressOf(this.node, parent.name)}`);
+    return this.#cells.stopChild(parent, { node, name });
   }
 
   ready(cell: Cell): void {
@@ -446,24 +403,11 @@ export class NodeRuntime implements Courier, CellHost {
   }
 
   refuse(letter: Letter, from: string, error: ErrorData): void {
-    if (letter.fromNode === this.node) {
-      this.#asks.fail(letter.ask, this.node, errorFromData(error));
-      return;
-    }
-    // A cause may show paths and addresses, which are not for a client in another process.
-    const { cause: _, ...withoutCause } = error;
-    const shown = letter.isFromGuest === true ? withoutCause : error;
-    const post = (data: ErrorData): boolean =>
-      this.#router.post(letter.fromNode, [kinds.refusal, letter.fromName, from, letter.ask, data]);
-    try {
-      post(shown);
-    } catch {
-      post(plainErrorData(shown));
-    }
+    this.#arrivals.refuse(letter, from, error);
   }
 
   lost(letter: Letter, to: string, reason: DeadLetter['reason']): void {
-    this.#bury({ ...letter, to: { node: this.node, name: to }, reason });
+    this.#arrivals.bury({ ...letter, to: { node: this.node, name: to }, reason });
   }
 
   /** @internal */
@@ -473,15 +417,7 @@ export class NodeRuntime implements Courier, CellHost {
   }
 
   ended(cell: Cell, reason: 'stopped' | 'failed', error: unknown): void {
-    const { name } = cell;
-    void cell.closed.then(() => {
-      this.#present.delete(cell);
-      if (this.#holders.get(name) === cell) this.#holders.delete(name);
-    });
-    if (this.#cells.get(name) === cell) {
-      this.#cells.delete(name);
-      this.#tellWatchers(name, reason);
-    }
+    this.#cells.remove(cell, reason);
     if (reason === 'stopped') return;
     const address = addressOf(this.node, cell.name);
     const failure = { address, restarts: cell.restarts, error: errorToData(error) };
@@ -494,23 +430,11 @@ export class NodeRuntime implements Courier, CellHost {
   }
 
   watch(watcher: string, target: Party, request = 0): void {
-    if (target.node === this.node) {
-      this.#addWatcher(target.name, { node: this.node, name: watcher, request });
-      return;
-    }
-    this.#deathWatch.addWatched(target, watcher);
-    if (this.#router.post(target.node, [kinds.watch, target.name, watcher, request, null])) return;
-    this.#deathWatch.removeWatched(target, watcher);
-    const address = addressOf(target.node, target.name);
-    this.#cells.get(watcher)?.signal({ type: 'terminated', address, reason: 'unreachable' });
+    this.#watches.watch(watcher, target, request);
   }
 
   unwatch(watcher: string, target: Party): void {
-    if (target.node === this.node) {
-      this.#deathWatch.removeWatcher(target.name, { node: this.node, name: watcher });
-    } else if (this.#deathWatch.removeWatched(target, watcher)) {
-      this.#router.post(target.node, [kinds.unwatch, target.name, watcher, 0, null]);
-    }
+    this.#watches.unwatch(watcher, target);
   }
 
   incarnationOf(peer: NodeId): number | undefined {
@@ -519,135 +443,5 @@ export class NodeRuntime implements Courier, CellHost {
 
   signsOfLife(peer: NodeId): SignsOfLife | undefined {
     return this.#router.signsOfLife(peer);
-  }
-
-  /** Handles one envelope from `peer`. */
-  #open(peer: NodeId, envelope: Envelope, isFromGuest: boolean): void {
-    // An array pattern would create an iterator for each message.
-    const { 0: kind, 1: to, 2: from, 3: ask, 4: body } = envelope;
-    switch (kind) {
-      case kinds.tell:
-      case kinds.ask:
-        this.#deliver(to, {
-          fromNode: peer,
-          fromName: from,
-          ask: kind === kinds.ask ? ask : 0,
-          message: body,
-          isFromGuest,
-        });
-        break;
-      case kinds.pooledTell:
-      case kinds.pooledAsk: {
-        if (isFromGuest) throw new CodedError('ERR_FRAME_INVALID', `envelope of kind ${kind} from a guest`);
-        const pooled = kind === kinds.pooledAsk ? 'ask' : 'tell';
-        this.#deliver(to, { fromNode: peer, fromName: from, ask, message: body, pooled });
-        break;
-      }
-      case kinds.answer:
-        this.#asks.answer(ask, peer, body);
-        break;
-      case kinds.refusal:
-        this.#asks.fail(ask, peer, errorFromData(readErrorData(body)));
-        break;
-      case kinds.watch:
-        this.#addWatcher(to, { node: peer, name: from, request: ask });
-        break;
-      case kinds.unwatch:
-        this.#deathWatch.removeWatcher(to, { node: peer, name: from });
-        break;
-      case kinds.terminated: {
-        const [watcher, address] = [this.#cells.get(to), addressOf(peer, from)];
-        const reason = body === 'failed' ? 'failed' : 'stopped';
-        watcher?.signal(
-          { type: 'terminated', address, reason },
-          { request: ask, wasAbsent: body === 'absent' },
-        );
-        if (watcher?.isWatching(address) !== true)
-          this.#deathWatch.removeWatched({ node: peer, name: from }, to);
-        break;
-      }
-      case kinds.overloaded:
-        this.#cells.get(to)?.signal({ type: 'overloaded', address: addressOf(peer, from) });
-        break;
-      default:
-        throw new CodedError('ERR_FRAME_INVALID', `envelope of kind ${kind}`);
-    }
-  }
-
-  /** Returns the actor at that name, if any. */
-  #deliver(name: string, letter: Letter): Cell | undefined {
-    const cell = this.#cells.get(name);
-    if (cell === undefined) {
-      const to = { node: this.node, name };
-      if (letter.ask !== 0)
-        this.refuse(letter, name, errorToData(this.#nobodyAt(addressOf(this.node, name))));
-      else if (
-        !this.standIn?.(
-          name,
-          letter.message,
-          this.refFrom(name, letter.fromNode, letter.fromName, letter.isFromGuest),
-        )
-      )
-        this.#bury({ ...letter, to, reason: 'no-actor' });
-      return undefined;
-    }
-    const displaced = cell.offer(letter);
-    if (displaced !== undefined) this.#overflow(cell, displaced);
-    this.ready(cell);
-    return cell;
-  }
-
-  /** Handles a letter that was lost because the mailbox of `cell` is full. */
-  #overflow(cell: Cell, letter: Letter): void {
-    const { capacity, overflow } = cell.mailbox;
-    if (letter.ask !== 0) {
-      const line = `${addressOf(this.node, cell.name)}: its mailbox is full (${capacity} messages)`;
-      this.refuse(letter, cell.name, errorToData(new CodedError('ERR_OVERLOADED', line, { capacity })));
-      return;
-    }
-    this.#bury({ ...letter, to: { node: this.node, name: cell.name }, reason: 'overloaded' });
-    if (overflow !== 'reject' || letter.fromName === nobody) return;
-    // A restarted sender was not told yet, so it counts as another one.
-    const life = this.incarnationOf(letter.fromNode) ?? 0;
-    const sender = `${addressOf(letter.fromNode, letter.fromName)}#${life}`;
-    if (cell.toldOverloaded.has(sender)) return;
-    cell.toldOverloaded.add(sender);
-    if (letter.fromNode === this.node) {
-      const address = addressOf(this.node, cell.name);
-      this.#cells.get(letter.fromName)?.signal({ type: 'overloaded', address });
-    } else {
-      this.#router.post(letter.fromNode, [kinds.overloaded, letter.fromName, cell.name, 0, null]);
-    }
-  }
-
-  #addWatcher(name: string, watcher: Watcher): void {
-    if (this.#cells.has(name)) this.#deathWatch.addWatcher(name, watcher);
-    else this.#tellEnd(watcher, name, 'absent');
-  }
-
-  #tellWatchers(name: string, reason: 'stopped' | 'failed'): void {
-    for (const watcher of this.#deathWatch.takeWatchers(name)) this.#tellEnd(watcher, name, reason);
-  }
-
-  #tellEnd(watcher: Watcher, name: string, end: 'stopped' | 'failed' | 'absent'): void {
-    if (watcher.node === this.node) {
-      const reason = end === 'absent' ? 'stopped' : end;
-      this.#cells
-        .get(watcher.name)
-        ?.signal({ type: 'terminated', address: addressOf(this.node, name), reason });
-    } else {
-      this.#router.post(watcher.node, [kinds.terminated, watcher.name, name, watcher.request, end]);
-    }
-  }
-
-  #nobodyAt(address: Address): CodedError {
-    return new CodedError('ERR_DEAD_LETTER', `there is no actor at ${address}`, { address });
-  }
-
-  #bury(letter: Omit<DeadLetter, 'to' | 'from'> & { to: Party; fromNode: NodeId; fromName: string }): void {
-    this.#deadLetters++;
-    const { to, fromNode, fromName, reason, message } = letter;
-    const from = addressOf(fromNode, fromName);
-    callApart(this.#options.onDeadLetter, { to: addressOf(to.node, to.name), from, reason, message });
   }
 }

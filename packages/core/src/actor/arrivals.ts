@@ -1,0 +1,152 @@
+/** Takes what arrives at a node to its mailbox, ask or watch, and reports the messages that cannot be delivered. */
+import type { NodeId } from '../brand.ts';
+import { callApart } from '../call-apart.ts';
+import { CodedError, type ErrorData, errorFromData, errorToData, plainErrorData } from '../coded-error.ts';
+import { type Envelope, kinds } from '../wire/envelope.ts';
+import { readErrorData } from '../wire/error-data.ts';
+import type { Cell, CellHost } from './actor-cell.ts';
+import type { Letter } from './actor-context.ts';
+import { type Address, addressOf, nobody } from './address.ts';
+import type { AskTable } from './ask-table.ts';
+import type { DeadLetter } from './dead-letter.ts';
+import type { Party } from './death-watch.ts';
+import type { Router } from './router.ts';
+import type { WatchExchange } from './watch-exchange.ts';
+
+export interface ArrivalsParts {
+  readonly host: Pick<CellHost, 'node' | 'ready' | 'refFrom' | 'standIn'>;
+  readonly cells: ReadonlyMap<string, Cell>;
+  readonly asks: AskTable;
+  readonly watches: WatchExchange;
+  readonly router: Router;
+  readonly onDeadLetter: ((letter: DeadLetter) => void) | undefined;
+}
+
+export class Arrivals {
+  deadLetters = 0;
+  readonly #node: NodeId;
+  readonly #parts: ArrivalsParts;
+
+  constructor(parts: ArrivalsParts) {
+    this.#node = parts.host.node;
+    this.#parts = parts;
+  }
+
+  /** Handles one envelope from `peer`. */
+  open(peer: NodeId, envelope: Envelope, isFromGuest: boolean): void {
+    // An array pattern would create an iterator for each message.
+    const { 0: kind, 1: to, 2: from, 3: ask, 4: body } = envelope;
+    switch (kind) {
+      case kinds.tell:
+      case kinds.ask:
+        this.deliver(to, {
+          fromNode: peer,
+          fromName: from,
+          ask: kind === kinds.ask ? ask : 0,
+          message: body,
+          isFromGuest,
+        });
+        break;
+      case kinds.pooledTell:
+      case kinds.pooledAsk: {
+        if (isFromGuest) throw new CodedError('ERR_FRAME_INVALID', `envelope of kind ${kind} from a guest`);
+        const pooled = kind === kinds.pooledAsk ? 'ask' : 'tell';
+        this.deliver(to, { fromNode: peer, fromName: from, ask, message: body, pooled });
+        break;
+      }
+      case kinds.answer:
+        this.#parts.asks.answer(ask, peer, body);
+        break;
+      case kinds.refusal:
+        this.#parts.asks.fail(ask, peer, errorFromData(readErrorData(body)));
+        break;
+      case kinds.watch:
+        this.#parts.watches.addWatcher(to, { node: peer, name: from, request: ask });
+        break;
+      case kinds.unwatch:
+        this.#parts.watches.removeWatcher(to, { node: peer, name: from });
+        break;
+      case kinds.terminated:
+        this.#parts.watches.terminated(to, { node: peer, name: from }, ask, body);
+        break;
+      case kinds.overloaded:
+        this.#parts.cells.get(to)?.signal({ type: 'overloaded', address: addressOf(peer, from) });
+        break;
+      default:
+        throw new CodedError('ERR_FRAME_INVALID', `envelope of kind ${kind}`);
+    }
+  }
+
+  /** Returns the actor at that name, if any. */
+  deliver(name: string, letter: Letter): Cell | undefined {
+    const cell = this.#parts.cells.get(name);
+    if (cell === undefined) {
+      const to = { node: this.#node, name };
+      if (letter.ask !== 0) this.refuse(letter, name, errorToData(nobodyAt(addressOf(this.#node, name))));
+      else if (
+        !this.#parts.host.standIn?.(
+          name,
+          letter.message,
+          this.#parts.host.refFrom(name, letter.fromNode, letter.fromName, letter.isFromGuest),
+        )
+      )
+        this.bury({ ...letter, to, reason: 'no-actor' });
+      return undefined;
+    }
+    const displaced = cell.offer(letter);
+    if (displaced !== undefined) this.#overflow(cell, displaced);
+    this.#parts.host.ready(cell);
+    return cell;
+  }
+
+  /** Handles a letter that was lost because the mailbox of `cell` is full. */
+  #overflow(cell: Cell, letter: Letter): void {
+    const { capacity, overflow } = cell.mailbox;
+    if (letter.ask !== 0) {
+      const line = `${addressOf(this.#node, cell.name)}: its mailbox is full (${capacity} messages)`;
+      this.refuse(letter, cell.name, errorToData(new CodedError('ERR_OVERLOADED', line, { capacity })));
+      return;
+    }
+    this.bury({ ...letter, to: { node: this.#node, name: cell.name }, reason: 'overloaded' });
+    if (overflow !== 'reject' || letter.fromName === nobody) return;
+    // A restarted sender was not told yet, so it counts as another one.
+    const life = this.#parts.router.incarnationOf(letter.fromNode) ?? 0;
+    const sender = `${addressOf(letter.fromNode, letter.fromName)}#${life}`;
+    if (cell.toldOverloaded.has(sender)) return;
+    cell.toldOverloaded.add(sender);
+    if (letter.fromNode === this.#node) {
+      const address = addressOf(this.#node, cell.name);
+      this.#parts.cells.get(letter.fromName)?.signal({ type: 'overloaded', address });
+    } else {
+      this.#parts.router.post(letter.fromNode, [kinds.overloaded, letter.fromName, cell.name, 0, null]);
+    }
+  }
+
+  refuse(letter: Letter, from: string, error: ErrorData): void {
+    if (letter.fromNode === this.#node) {
+      this.#parts.asks.fail(letter.ask, this.#node, errorFromData(error));
+      return;
+    }
+    // A cause may show paths and addresses, which are not for a client in another process.
+    const { cause: _, ...withoutCause } = error;
+    const shown = letter.isFromGuest === true ? withoutCause : error;
+    const post = (data: ErrorData): boolean =>
+      this.#parts.router.post(letter.fromNode, [kinds.refusal, letter.fromName, from, letter.ask, data]);
+    try {
+      post(shown);
+    } catch {
+      post(plainErrorData(shown));
+    }
+  }
+
+  bury(letter: Omit<DeadLetter, 'to' | 'from'> & { to: Party; fromNode: NodeId; fromName: string }): void {
+    this.deadLetters++;
+    const { to, fromNode, fromName, reason, message } = letter;
+    const from = addressOf(fromNode, fromName);
+    callApart(this.#parts.onDeadLetter, { to: addressOf(to.node, to.name), from, reason, message });
+  }
+}
+
+export function nobodyAt(address: Address): CodedError {
+  return new CodedError('ERR_DEAD_LETTER', `there is no actor at ${address}`, { address });
+}
