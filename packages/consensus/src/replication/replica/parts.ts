@@ -11,27 +11,21 @@ import { ApplyQueue, type ApplyQueueParts } from './apply-queue.ts';
 import { HandledRequests, StatusWatchers, WaitingClients } from './clients.ts';
 import type { ClusterDecision } from './cluster-decision.ts';
 import type { Epochs, EpochsReplica } from './epochs.ts';
-import { Admission } from './flow/admission.ts';
 import { Keeper } from './keeper.ts';
 import { LeadTransfer } from './lead-transfer.ts';
 import { LeaseClock } from './lease-clock.ts';
 import type { MemoryRoom } from './memory/memory-gate.ts';
 import { NodeBudgets } from './node-budgets.ts';
 import type { DiskRoom } from './pages/disk-gate.ts';
-import { Proposals } from './proposals.ts';
-import { Reads } from './reads.ts';
 import { Reconfiguration, type ReconfigurationParts } from './reconfiguration.ts';
+import { buildRequestParts, type RequestParts } from './request-parts.ts';
 import { SnapshotExchange, type SnapshotExchangeParts } from './snapshot-exchange.ts';
 import type { SnapshotPlace } from './snapshots/state-file.ts';
 import { type Saving, StateChecks } from './state-checks.ts';
 import { type Doubt, StateRepair } from './state-repair.ts';
 import { Upgrade } from './upgrade.ts';
-import { VersionGate } from './version-gate.ts';
-import { WaitingReads } from './waiting-reads.ts';
 import { ClockComparison } from './wall-time/clock-comparison.ts';
-import { LogTime } from './wall-time/log-time.ts';
 import { MemberClocks } from './wall-time/member-clocks.ts';
-import { WallClock } from './wall-time/wall-clock.ts';
 
 /** What only some replicas are given. */
 export interface ReplicaExtras {
@@ -104,23 +98,17 @@ export interface ReplicaOptions extends ReplicaExtras {
   readonly tryAlgorithm: (change: EpochChange) => Promise<unknown>;
 }
 
-export interface ReplicaParts {
+export interface ReplicaParts extends RequestParts<LeaseClock> {
   readonly epochs: Epochs;
   readonly clients: WaitingClients;
   readonly handled: HandledRequests;
   readonly watchers: StatusWatchers;
-  readonly logTime: LogTime;
-  readonly leaseClock: LeaseClock;
   readonly clocks: MemberClocks;
-  readonly wallClock: WallClock;
-  readonly waitingReads: WaitingReads;
   readonly checks: StateChecks;
   readonly keeper: Keeper;
   readonly transfer: LeadTransfer;
   readonly upgrade: Upgrade;
-  readonly proposals: Proposals;
   readonly applyQueue: ApplyQueue;
-  readonly reads: Reads;
   readonly reconfiguration: Reconfiguration;
   readonly exchange: SnapshotExchange;
   readonly repair: StateRepair;
@@ -233,37 +221,7 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
   const comparison = options.clockComparison ?? new ClockComparison(clock, warn);
   const isShared = tuning.sharesWallClock === true;
   const clocks = new MemberClocks({ node, group, clock, comparison, epochs, send, isShared });
-  const logTime = new LogTime(clock, clocks, state.timeMs, warn);
-  const wallClock = new WallClock({
-    clock,
-    state,
-    source: clocks,
-    logTime,
-    mayWake: () => !epochs.isMoving && epochs.run.status().role === 'leader',
-    wake: () => replica.proposals.proposeWake(),
-    release: () => replica.proposals.release(),
-  });
-  const leaseClock = new LeaseClock({ clock, state, epochs, applyQueue, wallClock, replica });
-  const waitingReads = new WaitingReads({ clock, state, applyQueue });
-  state.listenToTopics(waitingReads);
   const upgrade = new Upgrade({ ...options, epochs, applyQueue, replica });
-  const gate = new VersionGate({ node, state, upgrade });
-  const reads = new Reads({
-    gate,
-    waitingReads,
-    wallClock,
-    isElsewhere: () => replica.isElsewhere,
-    mayBeSpare: tuning.sparesFollowers === true,
-    firstRead: 1 + random.below(2 ** 32) * 2 ** 20,
-    node,
-    group,
-    clock,
-    state,
-    epochs,
-    applyQueue,
-    send,
-    retryAfterMs: 4 * electionTimeoutMs[1],
-  });
   const reconfiguration = new Reconfiguration({
     node,
     epochs,
@@ -276,51 +234,56 @@ export function buildParts(options: ReplicaOptions, replica: PartsReplica): Repl
       : undefined,
     replica,
   });
-  const proposals = new Proposals({
-    proposer: { clock, random, warn, bytesMax: payloadBytesMax / 2 },
+  const requestParts = buildRequestParts({
     node,
+    group,
+    clock,
     state,
     clients,
-    logTime,
-    leaseClock,
-    wallClock,
     epochs,
-    applyQueue,
-    reconfiguration,
     upgrade,
-    gate,
-    admission: new Admission({
-      clock,
-      state,
-      clients,
+    backlog: applyQueue,
+    warnOfTime: warn,
+    wallClock: {
+      source: clocks,
+      mayWake: () => !epochs.isMoving && epochs.run.status().role === 'leader',
+      wake: () => replica.proposals.proposeWake(),
+    },
+    leaseClock: (wallClock) => new LeaseClock({ clock, state, epochs, applyQueue, wallClock, replica }),
+    reads: {
+      isElsewhere: () => replica.isElsewhere,
+      mayBeSpare: tuning.sparesFollowers === true,
+      firstRead: 1 + random.below(2 ** 32) * 2 ** 20,
       applyQueue,
-      release: () => replica.proposals.release(),
-    }),
-    canRun: options.canRun,
-    hasMachine: options.hasMachine,
-    memory: options.memory,
-    disk: options.disk,
-    waitingBytesMax: tuning.uncommittedBytesMax,
+      send,
+      retryAfterMs: 4 * electionTimeoutMs[1],
+    },
+    proposals: {
+      proposer: { clock, random, warn, bytesMax: payloadBytesMax / 2 },
+      applyQueue,
+      reconfiguration,
+      upgrade,
+      canRun: options.canRun,
+      hasMachine: options.hasMachine,
+      memory: options.memory,
+      disk: options.disk,
+      waitingBytesMax: tuning.uncommittedBytesMax,
+    },
   });
   return {
     epochs,
     clients,
     handled,
     watchers,
-    logTime,
-    leaseClock,
     clocks,
-    wallClock,
-    waitingReads,
     checks,
     keeper,
     transfer,
     upgrade,
-    proposals,
     applyQueue,
-    reads,
     reconfiguration,
     exchange,
     repair,
+    ...requestParts,
   };
 }

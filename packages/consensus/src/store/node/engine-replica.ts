@@ -20,16 +20,15 @@ import {
   type StatusWatchers,
   WaitingClients,
 } from '../../replication/replica/clients.ts';
-import { Admission } from '../../replication/replica/flow/admission.ts';
 import type { MemoryRoom } from '../../replication/replica/memory/memory-gate.ts';
 import type { NodeBudgets } from '../../replication/replica/node-budgets.ts';
-import { Proposals } from '../../replication/replica/proposals.ts';
-import { Reads } from '../../replication/replica/reads.ts';
-import { VersionGate } from '../../replication/replica/version-gate.ts';
-import { WaitingReads } from '../../replication/replica/waiting-reads.ts';
+import type { Proposals } from '../../replication/replica/proposals.ts';
+import type { Reads } from '../../replication/replica/reads.ts';
+import { buildRequestParts } from '../../replication/replica/request-parts.ts';
+import type { WaitingReads } from '../../replication/replica/waiting-reads.ts';
 import type { WallSource } from '../../replication/replica/wall-time/clock-comparison.ts';
-import { LogTime } from '../../replication/replica/wall-time/log-time.ts';
-import { WallClock } from '../../replication/replica/wall-time/wall-clock.ts';
+import type { LogTime } from '../../replication/replica/wall-time/log-time.ts';
+import type { WallClock } from '../../replication/replica/wall-time/wall-clock.ts';
 import { uncheckedReplayWarning } from '../../replication/state/app-code.ts';
 import { tellingOfThrows } from '../../replication/state/app-machine.ts';
 import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
@@ -131,25 +130,17 @@ export class EngineReplica {
     const { applyQueue } = feed;
     const log = new SharedLog({ ...parts, reader: feed, replica: this });
     const order = new LogOrder({ clock, state, log, feed, replica: this });
-    const logTime = new LogTime(clock, parts.clocks, state.timeMs);
     const wake = (): void => this.#wake();
-    const wallClock = new WallClock({
-      clock,
-      state,
-      source: parts.clocks,
-      logTime,
-      mayWake: () => this.#mayWrite,
-      wake,
-      release: () => this.proposals.release(),
-      standByMs: () => (this.#hasWrittenLast ? 0 : (standByMsMin * standInMs) / standInMsMin),
-    });
-    const leaseClock = new SharedLeaseClock({ clock, random, state, wallClock, wake });
     const marks = new Marks({ ...parts, log, feed, standInMs });
     const upgrade = new GateUpgrade(
-      { ...parts, log, logTime, proposeLevel: (level) => this.proposals.proposeLevel(level) },
+      {
+        ...parts,
+        log,
+        logTime: { stampMs: () => this.#logTime.stampMs() },
+        proposeLevel: (level) => this.proposals.proposeLevel(level),
+      },
       parts.foundingLevel,
     );
-    const waitingReads = new WaitingReads({ clock, state, applyQueue });
     const epochs = {
       run: order,
       isMoving: false,
@@ -157,53 +148,49 @@ export class EngineReplica {
         return upgrade.level;
       },
     };
-    const common = { node, state, epochs, gate: new VersionGate({ node, state, upgrade }) };
-    this.state = state;
-    this.reads = new Reads({
-      ...common,
+    const { logTime, wallClock, leaseClock, waitingReads, reads, proposals } = buildRequestParts({
+      node,
       group,
       clock,
-      applyQueue,
-      waitingReads,
-      wallClock,
-      send: () => undefined,
-      retryAfterMs: 2 * requestMsMax,
-      firstRead: 1,
-    });
-    this.proposals = new Proposals({
-      ...common,
-      proposer: { clock, random, warn: parts.warn, bytesMax: etcdCommandBytesMax },
+      state,
       clients,
-      logTime,
-      leaseClock,
-      wallClock,
-      upgrade: {
-        // No instance can reopen the gate while the quota is exceeded, so commands are rejected instead of held.
-        get isHolding() {
-          return upgrade.isHolding && store.full === undefined;
-        },
-        get levelObstacle() {
-          return upgrade.levelObstacle;
-        },
+      epochs,
+      upgrade,
+      backlog: feed,
+      wallClock: {
+        source: parts.clocks,
+        mayWake: () => this.#mayWrite,
+        wake,
+        standByMs: () => (this.#hasWrittenLast ? 0 : (standByMsMin * standInMs) / standInMsMin),
       },
-      applyQueue: {
-        get waitingBytes() {
-          return feed.waitingBytes + order.unsentBytes;
+      leaseClock: (wallClock) => new SharedLeaseClock({ clock, random, state, wallClock, wake }),
+      reads: { applyQueue, send: () => undefined, retryAfterMs: 2 * requestMsMax, firstRead: 1 },
+      proposals: {
+        proposer: { clock, random, warn: parts.warn, bytesMax: etcdCommandBytesMax },
+        upgrade: {
+          // No instance can reopen the gate while the quota is exceeded, so commands are rejected instead of held.
+          get isHolding() {
+            return upgrade.isHolding && store.full === undefined;
+          },
+          get levelObstacle() {
+            return upgrade.levelObstacle;
+          },
         },
+        applyQueue: {
+          get waitingBytes() {
+            return feed.waitingBytes + order.unsentBytes;
+          },
+        },
+        reconfiguration: { isSealing: false, stopRefused: () => undefined },
+        // Below the limit of the feed, so that an instance's own commands do not cost it the connection.
+        waitingBytesMax: waitingBytesMax / 2,
+        memory: parts.memory,
+        storageRefusal: () => store.full,
       },
-      reconfiguration: { isSealing: false, stopRefused: () => undefined },
-      // Below the limit of the feed, so that an instance's own commands do not cost it the connection.
-      waitingBytesMax: waitingBytesMax / 2,
-      admission: new Admission({
-        clock,
-        state,
-        clients,
-        applyQueue: feed,
-        release: () => this.proposals.release(),
-      }),
-      memory: parts.memory,
-      storageRefusal: () => store.full,
     });
+    this.state = state;
+    this.reads = reads;
+    this.proposals = proposals;
     this.#dispatch = new ClientDispatch(
       { node, state, memberStatuses: () => [{ name: node, silentForMs: 0 }] },
       {
@@ -463,7 +450,6 @@ export class EngineReplica {
       onStatement,
     });
     const tellOfThrow = tellingOfThrows(clock, warn, state);
-    state.listenToTopics(this.#waitingReads);
     state.checkQueries(clock, warn);
     state.listenToThrows((method, error) => {
       // What is replayed at a start was reported when it happened.
