@@ -6,9 +6,7 @@ import { environmentOf } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
-import { runAttempt } from '../src/compute/attempt.ts';
-import { NodeFiles } from '../src/compute/node-files.ts';
-import { simulatedRunner } from '../src/compute/process/simulated-runner.ts';
+import { EventLoopRunner } from '../src/compute/event-loop/event-loop-runner.ts';
 import { defineWorkerActor, workersName } from '../src/compute/worker-actor.ts';
 import {
   AvailableKv,
@@ -147,14 +145,13 @@ type Task = (input: never, context: TaskContext, instance: SimulatedInstance) =>
 
 /** Starts an instance whose worker runs `tasks`, by their index as the name of the module. */
 async function startWorker(run: InstancesRun, tasks: readonly Task[]): Promise<[Jobs, SimulatedInstance]> {
-  const workers = defineWorkerActor((actor) =>
-    simulatedRunner((module, input, host) => {
-      const task = defineTask((given: never, context) =>
-        tasks[Number(basename(module, '.js'))]?.(given, context, instance),
-      );
-      const read = (path: string) => new NodeFiles(actor).read(path, {}, host.signal);
-      return runAttempt(task, input, { ...host, read });
-    }),
+  const workers = defineWorkerActor(
+    (actor) =>
+      new EventLoopRunner(actor, (module) =>
+        defineTask((given: never, context) =>
+          tasks[Number(basename(module, '.js'))]?.(given, context, instance),
+        ),
+      ),
   );
   const instance: SimulatedInstance = await run.start({ actors: { [workersName]: workers } });
   return [await Jobs.open(instance, { concurrency: 2, ttlMs: 2_000, ...patient }), instance];

@@ -132,5 +132,6 @@ async function outcomeOf(
   const error = view.state === 'failed' ? infoOf(view).error : undefined;
   if (error === undefined) return errorBody(`the job "${id}" was cancelled`, 'ERR_ABORTED');
   const { message, code = null } = (error.cause ?? error) as Error & { code?: string | number };
-  return errorBody(message, code);
+  const properties = Object.entries(error.cause ?? {}).filter(([key]) => key !== 'name' && key !== 'code');
+  return errorBody(message, code, properties.length === 0 ? null : Object.fromEntries(properties));
 }

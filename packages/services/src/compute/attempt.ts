@@ -35,7 +35,8 @@ export async function runAttempt(
   let putBytes = 0;
   let hasEnded = false;
   const awaitedReads = new AwaitedReads();
-  const { readFile, createReadStream } = readingThrough(host, awaitedReads);
+  const streams = new Set<Readable>();
+  const { readFile, createReadStream } = readingThrough(host, awaitedReads, streams);
   const context: TaskContext = {
     jobId: host.jobId,
     readFile,
@@ -75,6 +76,7 @@ export async function runAttempt(
     return outcomeOfThrown(error);
   } finally {
     hasEnded = true;
+    for (const stream of streams) stream.destroy();
   }
 }
 
@@ -104,6 +106,7 @@ function completion(result: unknown, puts: readonly Put[]): Outcome {
 function readingThrough(
   host: AttemptHost,
   awaitedReads: AwaitedReads,
+  openStreams: Set<Readable>,
 ): Pick<TaskContext, 'readFile' | 'createReadStream'> {
   function readFile(path: string): Promise<Buffer>;
   function readFile(path: string, encoding: BufferEncoding): Promise<string>;
@@ -125,10 +128,12 @@ function readingThrough(
       timeoutMsOf(options, ['start', 'end', 'encoding']);
       checkRange(options);
       const { start, end } = options;
-      return Readable.from(host.read(path, { start, end }), {
+      const stream = Readable.from(host.read(path, { start, end }), {
         objectMode: false,
         encoding: encodingOf(options),
       });
+      openStreams.add(stream);
+      return stream.once('close', () => openStreams.delete(stream));
     },
   };
 }

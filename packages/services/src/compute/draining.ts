@@ -8,9 +8,12 @@ import { type WorkerMessage, type WorkerStatus, workersName } from './worker-act
 export const handBackMsMax = 3_000;
 const askEveryMs = 10;
 
+function hasWorkers(process: OwnProcess): boolean {
+  return process.actorsOf(workersName) !== undefined && process.nodes().length > 0;
+}
+
 export function stopOwnWorkers(process: OwnProcess): Promise<void>[] {
-  const hasWorkers = process.actorsOf(workersName) !== undefined && process.nodes().length > 0;
-  return hasWorkers ? [OwnWorkers.of(process).stop()] : [];
+  return hasWorkers(process) ? [OwnWorkers.of(process).stop()] : [];
 }
 
 /** The workers on the nodes of this process, which all its `Jobs` objects share. */
@@ -24,6 +27,10 @@ export class OwnWorkers {
 
   private constructor(process: OwnProcess) {
     this.#process = process;
+  }
+
+  get takeTasks(): boolean {
+    return hasWorkers(this.#process) && !this.#isDrained;
   }
 
   /** A `Jobs` has been opened, so workers that were drained take tasks again. */

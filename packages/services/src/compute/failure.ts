@@ -1,6 +1,6 @@
 /** Turns what a task throws into a `Failure` for the log, and that into the error for the caller. */
 import { inspect, types } from 'node:util';
-import { CodedError, encodableText, messageOf } from '@quorate/core';
+import { CodedError, encodableText, hasCode, messageOf } from '@quorate/core';
 import { type Failure, failureOf, type Outcome } from '../job-messages.ts';
 import { withRelativePaths } from './module-path.ts';
 import { isNonRetryable } from './task.ts';
@@ -41,6 +41,12 @@ export function outcomeOfThrown(thrown: unknown): Outcome {
   return isNonRetryable(thrown) ? finalOutcome(failure) : ['fail', failure];
 }
 
+/** The message names the place. The stack has only the loader's frames, which differ between runs of a simulation. */
+export function outcomeOfFailedLoad(error: unknown): Outcome {
+  const type = hasCode(error, 'ERR_MODULE_INVALID') ? 'invalid' : 'fail';
+  return [type, { ...failureOfThrown(error), stack: null, isOfWorker: true }];
+}
+
 /** Bounded, and fit for the log whatever was thrown. */
 export function failureOfThrown(thrown: unknown): Failure {
   try {
@@ -76,6 +82,13 @@ export function taskErrorOf(
 export function thrownErrorOf({ name, message, code, stack, details = '{}' }: Failure): Error {
   const error = errorOf({ ...(JSON.parse(details) as Details), name, message });
   return Object.assign(error, { stack: stack ?? message }, code === null ? {} : { code });
+}
+
+/** The message, stack, properties and causes, for a warning. */
+export function failureText({ message, stack, details }: Failure): string {
+  // The message may have been changed after the stack was taken.
+  const lines = stack?.includes(message) ? [stack] : [message, stack];
+  return [...lines, details && `details: ${details}`].filter(Boolean).join('\n');
 }
 
 function errorOf({ name, message, properties, cause, errors }: Nested): Error {

@@ -9,6 +9,7 @@ import type { ServiceGroup } from '../client/service-group.ts';
 import {
   type Assignment,
   assignmentAt,
+  type Failure,
   failureOf,
   type News,
   type Outcome,
@@ -29,6 +30,8 @@ const seriesMs = 20;
 const seriesMax = 128;
 /** Inputs and outcomes wait in the heap of the node. This bounds both what is taken ahead and what is not reported yet. */
 const heldBytesMax = 2 * 2 ** 20;
+/** Behind so many reports no progress is added, because that of thousands of tasks would delay their results. */
+const reportsBeforeProgressMax = 1_000;
 
 interface Waiting {
   readonly assignment: Assignment;
@@ -50,7 +53,7 @@ export class HeldTasks {
   readonly #runner: TaskRunner;
   readonly #concurrency: number;
   readonly #onChange: () => void;
-  readonly #onFailedLoad: ((module: string, error: string) => void) | undefined;
+  readonly #onFailure: ((assignment: Assignment, failure: Failure) => void) | undefined;
   #waiting: Waiting[] = [];
   readonly #running = new Set<Running>();
   /** The tasks of the running series, other than their first. */
@@ -72,14 +75,14 @@ export class HeldTasks {
     runner: TaskRunner,
     concurrency: number,
     onChange: () => void,
-    onFailedLoad?: (module: string, error: string) => void,
+    onFailure?: (assignment: Assignment, failure: Failure) => void,
   ) {
     this.#clock = clock;
     this.#outcomeBytesMax = environment.commandBytesMax - itemBytes;
     this.#runner = runner;
     this.#concurrency = concurrency;
     this.#onChange = onChange;
-    this.#onFailedLoad = onFailedLoad;
+    this.#onFailure = onFailure;
   }
 
   get isEmpty(): boolean {
@@ -146,7 +149,8 @@ export class HeldTasks {
       this.#meanMs = Math.max(this.#meanMs, seriesMs);
     }
     this.#startWaiting();
-    if (!this.#isBackedUp) for (const assignment of this.#progress.keys()) this.#reportProgress(assignment);
+    if (!this.#isBackedUp && this.#reports.length < reportsBeforeProgressMax)
+      for (const assignment of this.#progress.keys()) this.#reportProgress(assignment);
     const [first] = this.#waiting;
     if (first === undefined || this.#clock.nowMs() - first.sinceMs < waitsMsMax) return;
     this.#releaseWaiting();
@@ -182,7 +186,6 @@ export class HeldTasks {
     for (const { timer } of this.#backingOff.values()) timer.cancel();
     for (const timer of this.#drainTimers) timer.cancel();
     await Promise.all(Array.from(this.#running, ({ attempt }) => attempt.outcome));
-    await this.#runner.close();
   }
 
   get #held(): number {
@@ -260,10 +263,8 @@ export class HeldTasks {
       this.#meanMs += (eachMs - this.#meanMs) * (1 - 0.75 ** count);
       this.#running.delete(running);
       this.#finish(last, running.isAborted ? undefined : outcome);
-      if (outcome !== undefined && outcome[0] !== 'complete' && outcome[1].isOfWorker === true) {
+      if (outcome !== undefined && outcome[0] !== 'complete' && outcome[1].isOfWorker === true)
         this.#releaseWaiting(({ assignment }) => assignment[assignmentAt.module] === module);
-        this.#onFailedLoad?.(module, outcome[1].message);
-      }
       this.#startWaiting();
       this.#onChange();
     });
@@ -293,6 +294,7 @@ export class HeldTasks {
   }
 
   #reportOutcome(assignment: Assignment, outcome: Outcome): void {
+    if (outcome[0] !== 'complete') this.#onFailure?.(assignment, outcome[1]);
     const backOffMs = assignment[assignmentAt.backOffMs];
     if (outcome[0] !== 'fail' || backOffMs === 0 || this.isDraining) return this.#report(assignment, outcome);
     const report = (): void => {

@@ -22,9 +22,10 @@ import { commandKind } from '../message.ts';
 import { openRoot } from '../shard/layout.ts';
 import { fromStored, type StoredValue, toStored } from '../value.ts';
 import { OwnWorkers } from './draining.ts';
+import { replacementsOf } from './event-loop/app-tasks.ts';
 import { type Finished, JobClient, type JobOrder } from './job-client.ts';
 import { Mapping } from './mapping.ts';
-import { ProcessWorker } from './process-worker.ts';
+import { ProcessWorker, type WorkPlan, warnOfBypassedModules } from './process-worker.ts';
 import { keepReleasingAbandonedJobs } from './queue/abandoned-jobs.ts';
 import { hashOfJob, QueueClient } from './queue/queue-client.ts';
 import {
@@ -39,6 +40,7 @@ import {
   type ScheduleOptions,
 } from './queue/queue-options.ts';
 import { requireWorkers } from './require-workers.ts';
+import type { TaskDefinition } from './task.ts';
 import { checkAttemptTimeout } from './timed-attempt.ts';
 import { Wakeup } from './wakeup.ts';
 import { type WorkerMessage, workersName } from './worker-actor.ts';
@@ -52,6 +54,18 @@ export interface JobsOptions extends WorkerOptions, CallOptions {
    * includes the tasks of `run` and `map`.
    */
   readonly work?: readonly string[];
+  /**
+   * With `false`, tasks run on the event loop of this process, where they share the app's modules and connections. That
+   * suits tasks that mostly wait. As with `work`, no worker starts on the nodes. Without `work`, this process takes the
+   * jobs of all queues. Default: `true`.
+   */
+  readonly threads?: boolean;
+  /**
+   * Tasks that replace modules, by the module's URL. A replaced module needs no file, and other modules are imported.
+   * It requires `threads: false`.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: stands for a task with any input
+  readonly modules?: Readonly<Record<string, TaskDefinition<any>>>;
 }
 
 /** The options that {@link Jobs.run} and {@link Jobs.map} share. There is no default timeout. */
@@ -103,7 +117,7 @@ const lastResultsMsMax = 1_000;
 
 const allowed = {
   close: optionNames('drainMs'),
-  open: optionNames('concurrency', 'ttlMs', 'heapMiB', 'root', 'work'),
+  open: optionNames('concurrency', 'ttlMs', 'heapMiB', 'root', 'work', 'threads', 'modules'),
   run: optionNames('retries', 'attemptTimeoutMs', 'onProgress', 'id'),
   map: optionNames('retries', 'attemptTimeoutMs', 'onProgress', 'ordered'),
 };
@@ -115,7 +129,7 @@ const allowed = {
 const callerLease = { ttlMs: 60_000, graceMs: Number.POSITIVE_INFINITY };
 
 /**
- * Runs tasks in worker threads on the nodes of the cluster. Failed tasks are retried, and the tasks of a lost
+ * Runs tasks in worker threads on the nodes of the cluster, or on the app's event loop. Failed tasks are retried, and the tasks of a lost
  * node move to other nodes. Inputs and results are MessagePack values of up to 1 MiB.
  *
  * A task's code can run more than once, but its result and its `put` calls are applied exactly once. Any
@@ -150,6 +164,7 @@ export class Jobs implements AsyncDisposable {
   /**
    * Opens the job service. The first call starts a worker on every node, and the workers run until the
    * cluster stops or {@link close} drains them. With addresses it starts them only on the members of this process, so a client starts none.
+   * With `work` or `threads: false`, it starts one worker in this process instead.
    *
    * @throws `ERR_OPTION_INVALID` if an option differs from the value that the first call set.
    *
@@ -162,15 +177,16 @@ export class Jobs implements AsyncDisposable {
     using call = openingCall(cluster, options, allowed.open);
     if (typeof cluster.spawn !== 'function')
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
-    const queues = options.work === undefined ? undefined : queueNamesOf(options.work);
+    const plan = workPlanOf(cluster, options);
     const argument = await settingsOf(cluster, copyOfOptions(options), call);
     const root = await openRoot(cluster, call);
     if (!isClient(cluster)) await suspendEarlierJobs(root, call);
     const module = new URL('./threaded-worker.js', import.meta.url);
     const workers =
-      queues === undefined
+      plan.threads && plan.queues === null
         ? await cluster.spawn<WorkerMessage>(workersName, module, { ...call.remaining(), argument })
-        : await ProcessWorker.start(cluster, argument, queues);
+        : new ProcessWorker(cluster, argument, plan);
+    if (workers instanceof ProcessWorker || !isClient(cluster)) warnOfBypassedModules(cluster, plan);
     void keepReleasingAbandonedJobs(root);
     return new Jobs(new Lifetime(root, 'Jobs'), workers, argument.concurrency, cluster);
   }
@@ -550,6 +566,27 @@ export function queueClientOf(jobs: Jobs): QueueClient {
   const queues = queueClients.get(jobs);
   if (queues === undefined) throw invalid('jobs', jobs, 'the result of `await Jobs.open()`');
   return queues;
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+function workPlanOf(cluster: ActorSource, { work, threads = true, modules }: JobsOptions): WorkPlan {
+  const queues = work === undefined ? null : queueNamesOf(work);
+  checkFlag('threads', threads);
+  if (threads && modules !== undefined)
+    throw invalid(
+      'modules',
+      modules,
+      'only with threads: false, because a function cannot be passed to a thread',
+    );
+  const { simulation } = environmentOf(cluster);
+  if (threads && simulation && (queues === null ? !simulation.hasActor(workersName) : queues.length > 0))
+    throw invalid(
+      'threads',
+      threads,
+      'false',
+      'simulateCluster has no threads, so Jobs.open needs the option threads: false',
+    );
+  return { queues, threads, replacements: replacementsOf(modules) };
 }
 
 /** Whether this process runs no member of a cluster with addresses, and therefore no worker. */

@@ -77,7 +77,7 @@ export class Mapping {
 
   /** It begins small, because the size of the results is not known before the first. */
   window(): number {
-    const least = Math.max(windowMin, 2 * this.#parts.threads);
+    const least = Math.min(windowMax, Math.max(windowMin, 2 * this.#parts.threads));
     return Math.max(
       least,
       Math.min(least + this.#counts.yielded, windowMax, windowBytes / this.#largestBytes),

@@ -1,8 +1,10 @@
-/** The worker of a `Jobs` that was opened with `work`. It runs in the caller's thread, so its process need not be a member. */
+/** The worker of a `Jobs` that was opened with `work` or `threads: false`. It runs in the caller's thread, so its process need not be a member. */
 import type { ActorSource } from '@quorate/consensus';
 import { environmentOf, type OwnProcess } from '@quorate/consensus/internal';
 import { inTime, silentLog } from '@quorate/core';
-import { handBackMsMax } from './draining.ts';
+import { handBackMsMax, OwnWorkers } from './draining.ts';
+import { appTasks, type Replacements } from './event-loop/app-tasks.ts';
+import { EventLoopRunner } from './event-loop/event-loop-runner.ts';
 import { ThreadPool } from './thread-pool.ts';
 import { WorkerLoop } from './worker-loop.ts';
 import type { WorkerSettings } from './worker-settings.ts';
@@ -14,28 +16,51 @@ export function stopProcessWorkers({ stopped }: OwnProcess): Promise<void>[] {
   return [...(running.get(stopped) ?? [])].map((worker) => worker.close(0));
 }
 
+/** Which jobs a worker takes, and where it runs them. */
+export interface WorkPlan {
+  /** Null for all. */
+  readonly queues: readonly string[] | null;
+  readonly threads: boolean;
+  readonly replacements: Replacements;
+}
+
+/** Called when workers have been started for `added`. A thread loads the file of a task, even if `modules` replaces it. */
+export function warnOfBypassedModules(cluster: ActorSource, added: WorkPlan): void {
+  const { process, warn } = environmentOf(cluster);
+  const plans = Array.from(running.get(cluster.stopped) ?? [], ({ plan }) => plan);
+  if (process !== undefined && OwnWorkers.of(process).takeTasks)
+    plans.push({ queues: null, threads: true, replacements: [] });
+  if (plans.some((plan) => bypasses(plan, added) || bypasses(added, plan)))
+    warn(
+      'the option modules of Jobs.open does not apply to all jobs, because this process also has workers in threads for the ' +
+        'same queues. Pass threads: false to every Jobs.open, or give each its own queues with the option work',
+    );
+}
+
+function bypasses({ threads, queues }: WorkPlan, other: WorkPlan): boolean {
+  if (!threads || other.replacements.length === 0) return false;
+  return (queues ?? other.queues)?.some((queue) => other.queues?.includes(queue) ?? true) ?? true;
+}
+
 export class ProcessWorker {
+  readonly plan: WorkPlan;
   readonly #cluster: ActorSource;
   readonly #loop: WorkerLoop;
 
-  static async start(
-    cluster: ActorSource,
-    settings: WorkerSettings,
-    queues: readonly string[],
-  ): Promise<ProcessWorker> {
-    const warn = (line: string, error?: string): void =>
+  constructor(cluster: ActorSource, settings: WorkerSettings, plan: WorkPlan) {
+    const warn = (line: string, error?: unknown): void =>
       environmentOf(cluster).warn(error === undefined ? line : `${line}: ${error}`);
     const log = {
       ...silentLog,
-      warn: (line: string, fields?: { error?: unknown }) => warn(line, String(fields?.error)),
+      warn: (line: string, fields?: { error?: unknown }) => warn(line, fields?.error),
     };
-    const newRunner = () => new ThreadPool({ cluster, clock: cluster.clock, log }, settings);
-    return new ProcessWorker(cluster, new WorkerLoop({ cluster, settings, queues, newRunner, warn }));
-  }
-
-  private constructor(cluster: ActorSource, loop: WorkerLoop) {
+    const host = { cluster, clock: cluster.clock, log };
+    const runner = plan.threads
+      ? new ThreadPool(host, settings)
+      : new EventLoopRunner(host, appTasks(cluster, plan.replacements, settings.root));
+    this.plan = plan;
     this.#cluster = cluster;
-    this.#loop = loop;
+    this.#loop = new WorkerLoop({ cluster, settings, queues: plan.queues, runner, warn });
     running.set(cluster.stopped, (running.get(cluster.stopped) ?? new Set<ProcessWorker>()).add(this));
   }
 

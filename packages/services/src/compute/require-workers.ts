@@ -37,6 +37,7 @@ export async function requireWorkers(
 function noWorkers(nodes: readonly string[]): CodedError {
   const line =
     `the job was not submitted, because no member takes tasks (asked ${nodes.join(', ')}). ` +
-    'Call Jobs.open() in the process of a member, or add "jobs" to the file of quorate serve';
+    'Call Jobs.open() in the process of a member, or add "jobs" to the file of quorate serve. ' +
+    'If the workers were opened with work or threads: false, pass work: [] here';
   return new CodedError('ERR_NOT_FOUND', line, { nodes });
 }

@@ -1,5 +1,6 @@
-/** The way in which a worker runs tasks: in threads on a real node, in virtual time on a simulated one. */
+/** The way in which a worker runs tasks: in threads, or on its own event loop. */
 
+import { CodedError } from '@quorate/core';
 import type { Outcome } from '../job-messages.ts';
 import type { StoredValue } from '../value.ts';
 
@@ -8,6 +9,19 @@ export const loadingMsMax = 30_000;
 
 /** Why an attempt is aborted. After `timeout` its thread is not used again. */
 export type AbortCause = 'cancel' | 'timeout' | 'shutdown';
+
+/** How long an aborted task can keep running before its attempt is ended. */
+export const graceMs = 1_000;
+
+const abortMessages: Readonly<Record<AbortCause, string>> = {
+  cancel: 'the task was aborted',
+  timeout: 'the task was aborted because its attempt has timed out',
+  shutdown: 'the task was aborted because its worker is shutting down',
+};
+
+export function abortReasonOf(cause: AbortCause): CodedError {
+  return new CodedError('ERR_ABORTED', abortMessages[cause], {});
+}
 
 /**
  * A series of tasks that one thread runs in turn. `outcome` and `abort` refer to the task that began last.
@@ -37,6 +51,6 @@ export interface TaskRunner {
     onProgress: (value: StoredValue, at: number) => void,
     onBegin?: () => void,
   ): RunningAttempt;
-  /** Called when no attempt runs. */
+  /** Ends the threads. It is called when no attempt runs, and a later `start` gets new ones. */
   close(): Promise<void>;
 }

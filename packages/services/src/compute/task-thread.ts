@@ -1,16 +1,16 @@
 /** What a thread of the pool does with an attempt. `thread-pool.ts` is the node's side. */
 import { MessageChannel, type MessagePort, parentPort } from 'node:worker_threads';
-import { CodedError, hasCode, loadModule, systemClock, type Timer } from '@quorate/core';
+import { loadModule, systemClock, type Timer } from '@quorate/core';
 import type { ByteRange } from '../files/download.ts';
 import type { Outcome } from '../job-messages.ts';
 import type { StoredValue } from '../value.ts';
 import { type AttemptHost, runAttempt } from './attempt.ts';
-import { failureOfThrown } from './failure.ts';
+import { outcomeOfFailedLoad } from './failure.ts';
 import { loadTasksFrom, moduleUrlOf } from './module-path.ts';
 import { receiveBytes } from './ports/byte-port.ts';
 import { mayBeginAfter, type SeriesLink, type ThreadAnswer } from './ports/series.ts';
 import { asTask, type TaskDefinition } from './task.ts';
-import { type AbortCause, loadingMsMax } from './task-runner.ts';
+import { type AbortCause, abortReasonOf, loadingMsMax } from './task-runner.ts';
 
 export interface ThreadOrder {
   /** Tells the orders of one pool apart. */
@@ -40,12 +40,6 @@ export type ThreadMessage =
 /** A loop that reports progress in every iteration must not flood the node. */
 const progressEveryMs = 50;
 
-const abortMessages: Readonly<Record<AbortCause, string>> = {
-  cancel: 'the task was aborted',
-  timeout: 'the task was aborted because its attempt has timed out',
-  shutdown: 'the task was aborted because its worker is shutting down',
-};
-
 const loaded = new Map<string, TaskDefinition>();
 
 export default async function runOrder({
@@ -64,9 +58,8 @@ export default async function runOrder({
   try {
     task ??= asTask((await loadModule(moduleUrlOf(module), { withinMs: loadingMsMax }))['default'], module);
   } catch (error) {
-    const type = hasCode(error, 'ERR_MODULE_INVALID') ? 'invalid' : 'fail';
     // Node remembers a failed import, so only a new thread can try again.
-    tellNode({ type: 'end-thread', run, outcome: [type, { ...failureOfThrown(error), isOfWorker: true }] });
+    tellNode({ type: 'end-thread', run, outcome: outcomeOfFailedLoad(error) });
     return new Promise(() => undefined);
   }
   loaded.set(module, task);
@@ -121,7 +114,7 @@ class NodeLink implements AttemptHost, Disposable {
       const { port1, port2 } = this.#channel();
       port1.once('message', (cause: AbortCause) => {
         this.abortCause = cause;
-        aborting.abort(new CodedError('ERR_ABORTED', abortMessages[cause], {}));
+        aborting.abort(abortReasonOf(cause));
       });
       tellNode({ type: 'listen', run: this.#run, at: this.#at, port: port2 });
       this.#signal = aborting.signal;

@@ -14,7 +14,8 @@ export interface TaskContext {
   readonly jobId?: string | undefined;
   /**
    * Aborts when the job is cancelled, the attempt has timed out, the worker shuts down, or the task has been
-   * reassigned to another node. The task's thread is terminated one second later.
+   * reassigned to another node. The task's thread is terminated one second later. With `threads: false`, the
+   * attempt ends then, and whatever the task still returns or puts is discarded.
    */
   readonly signal: AbortSignal;
   /**
@@ -105,9 +106,12 @@ export function defineTask<In, Out>(
   return { [definitionMark]: true, run };
 }
 
+export function isTask(value: unknown): value is TaskDefinition {
+  return (value as TaskDefinition | undefined)?.[definitionMark] === true;
+}
+
 /** @throws CodedError ERR_MODULE_INVALID */
 export function asTask(exported: unknown, module: string): TaskDefinition {
-  const definition = exported as TaskDefinition | undefined;
-  if (definition?.[definitionMark] === true) return definition;
+  if (isTask(exported)) return exported;
   throw moduleInvalid(module, 'has no default export created by defineTask()');
 }

@@ -32,7 +32,7 @@ export function defineWorkerActor(
       cluster,
       settings,
       queues: null,
-      newRunner: () => runnerOf(context, settings),
+      runner: runnerOf(context, settings),
       warn: (line, error) => log.warn(line, error === undefined ? {} : { error }),
     });
     return {

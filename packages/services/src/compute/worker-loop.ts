@@ -1,20 +1,18 @@
-/** Starts a worker whenever there are tasks. While there are none it has only waiting queries, and no lease or thread. */
-import type { GroupSource } from '@quorate/consensus';
-import { CodedError, hasCode, messageOf } from '@quorate/core';
+/** Starts a worker whenever there are tasks. While there are none it has only waiting queries, and no lease. */
+import { CodedError, hasCode, messageOf, type Timer } from '@quorate/core';
+import { RareWarnings } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { repeat } from '../client/repeat.ts';
 import { openRoot } from '../shard/layout.ts';
 import { keepPlanning } from './queue/cron.ts';
-import type { TaskRunner } from './task-runner.ts';
 import { Wakeup } from './wakeup.ts';
 import { readyQueryOf, Worker, type WorkerParts } from './worker.ts';
 
-export interface WorkerLoopParts extends Omit<WorkerParts, 'root' | 'runner' | 'stopped'> {
-  readonly cluster: GroupSource;
-  readonly newRunner: () => TaskRunner;
-}
+export type WorkerLoopParts = Omit<WorkerParts, 'root' | 'stopped' | 'failures'>;
 
 const retryAfterMs = 250;
+/** An occasional job finds its module loaded and its connections open, because the last thread stays for so long. */
+const threadKeptMs = 600_000;
 
 export class WorkerLoop {
   readonly #parts: WorkerLoopParts;
@@ -22,6 +20,11 @@ export class WorkerLoop {
   readonly #changed = new Wakeup();
   #isDrained = false;
   #worker: Worker | undefined;
+  /** Whether a thread stays after the present worker. */
+  #keepsThread = true;
+  /** Set while there is no worker, and a thread may have stayed. */
+  #keptThread: Timer | undefined;
+  #isEndingThreads = false;
 
   constructor(parts: WorkerLoopParts) {
     this.#parts = parts;
@@ -29,18 +32,21 @@ export class WorkerLoop {
     void this.#serve();
   }
 
-  /** Whether it has yet to hand back its tasks. */
+  /** Whether it has yet to hand back its tasks, or to end its threads. */
   get isDraining(): boolean {
-    return this.#worker?.isDraining === true;
+    return this.#worker?.isDraining === true || this.#isEndingThreads;
   }
 
   endWhenIdle(): void {
+    this.#keepsThread = false;
     this.#worker?.endWhenIdle();
+    if (this.#keptThread !== undefined) void this.#endThreads();
   }
 
   /** See `Worker.drain`. It takes no tasks until `resume`. */
   drain(drainMs: number): void {
     this.#isDrained = true;
+    this.endWhenIdle();
     this.#worker?.drain(drainMs);
   }
 
@@ -60,7 +66,8 @@ export class WorkerLoop {
 
   async #serve(): Promise<void> {
     using call = this.#life;
-    const { cluster, queues, newRunner, warn } = this.#parts;
+    const { cluster, queues, warn } = this.#parts;
+    const failures = new RareWarnings(cluster.clock, warn);
     let planning: Promise<void> | undefined;
     const retrying = {
       clock: cluster.clock,
@@ -77,17 +84,40 @@ export class WorkerLoop {
       await root.waitFor(readyQueryOf(queues), call);
       while (this.#isDrained && !call.signal.aborted) await this.#changed.changed();
       call.throwIfAborted();
-      this.#worker = new Worker({ ...this.#parts, root, runner: newRunner(), stopped: call.signal });
-      try {
-        await this.#worker.work();
-      } catch (error) {
-        if (hasCode(error, 'ERR_LEASE_EXPIRED'))
-          warn('the job worker has lost its lease, so its tasks run again', messageOf(error));
-        throw error;
-      } finally {
-        this.#worker = undefined;
-        this.#changed.wake();
-      }
+      await this.#work(new Worker({ ...this.#parts, root, failures, stopped: call.signal }));
     });
+    await this.#endThreads();
+  }
+
+  async #work(worker: Worker): Promise<void> {
+    const { cluster, warn } = this.#parts;
+    this.#keptThread?.cancel();
+    this.#keptThread = undefined;
+    this.#keepsThread = true;
+    this.#worker = worker;
+    try {
+      await worker.work();
+    } catch (error) {
+      if (hasCode(error, 'ERR_LEASE_EXPIRED'))
+        warn('the job worker has lost its lease, so its tasks run again', messageOf(error));
+      throw error;
+    } finally {
+      this.#worker = undefined;
+      if (this.#keepsThread)
+        this.#keptThread = cluster.clock.after(threadKeptMs, () => void this.#endThreads());
+      else await this.#endThreads();
+    }
+  }
+
+  async #endThreads(): Promise<void> {
+    const { runner, warn } = this.#parts;
+    this.#keptThread?.cancel();
+    this.#keptThread = undefined;
+    this.#isEndingThreads = true;
+    await runner
+      .close()
+      .catch((error: unknown) => warn('a task thread could not be ended', messageOf(error)));
+    this.#isEndingThreads = false;
+    this.#changed.wake();
   }
 }

@@ -17,7 +17,7 @@ export interface WorkerOptions {
   /**
    * How many tasks each node runs at a time, each in its own thread, from 1 to 256. Default: the number of
    * cores, or the CPU quota of the container if that is less, divided by the number of nodes in this process
-   * and rounded up.
+   * and rounded up. With `threads: false`, it is the number of tasks in this process, up to 10,000, and the default is 100.
    */
   readonly concurrency?: number;
   /**
@@ -46,14 +46,20 @@ export interface WorkerSettings extends Required<Omit<WorkerOptions, 'root'>> {
 
 const decided = new WeakMap<GroupSource, WorkerSettings>();
 
-/** With `work`, the settings are those of one worker, and independent of all others. @throws CodedError ERR_OPTION_INVALID */
+/** With `work` or `threads: false`, the settings are those of one worker, and independent of all others. @throws CodedError ERR_OPTION_INVALID */
 export async function settingsOf(
   cluster: GroupSource,
-  wanted: WorkerOptions & { readonly work?: unknown },
+  wanted: WorkerOptions & { readonly work?: unknown; readonly threads?: boolean },
   call: Call,
 ): Promise<WorkerSettings> {
-  const { concurrency, ttlMs = 5_000, heapMiB = 1_024 } = wanted;
-  if (concurrency !== undefined) checkWhole('concurrency', concurrency, 1, 256);
+  const { concurrency, ttlMs = 5_000, heapMiB = 1_024, threads = true } = wanted;
+  if (concurrency !== undefined) checkWhole('concurrency', concurrency, 1, threads ? 256 : 10_000);
+  if (!threads && wanted.heapMiB !== undefined)
+    throw invalid(
+      'heapMiB',
+      heapMiB,
+      'none with threads: false, because the tasks share the heap of the app',
+    );
   checkWhole('heapMiB', heapMiB, 32, 2 ** 20);
   const root = wanted.root === undefined ? undefined : folderOf(wanted.root);
   const appRoot = linkedAppRoot();
@@ -63,6 +69,7 @@ export async function settingsOf(
     ...(root !== undefined && { root }),
     ...(appRoot !== undefined && { appRoot }),
   };
+  if (!threads) return { ...given, concurrency: concurrency ?? 100 };
   if (wanted.work !== undefined) {
     warnIfOverridden(cluster, wanted);
     return { ...given, concurrency: concurrency ?? Math.ceil(usableCores()) };

@@ -1,18 +1,19 @@
 /**
  * A worker while there are tasks: under one lease it takes them and reports on them, both in one command.
  *
- * The tasks run in other threads than it does, so nothing that a task does keeps the lease from being renewed.
+ * A task in a thread can do nothing that keeps the lease from being renewed.
  */
 import type { GroupSource } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
-import { pause, whenAborted } from '@quorate/core/internal';
+import { pause, type RareWarnings, whenAborted } from '@quorate/core/internal';
 import { isMemoryFull } from '../adds-data.ts';
 import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import type { Report, Taken } from '../job-messages.ts';
+import { type Assignment, assignmentAt, type Failure, type Report, type Taken } from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { type Command, commandKind, type Query } from '../message.ts';
 import { turnsAfter } from '../queue-messages.ts';
+import { failureText } from './failure.ts';
 import { HeldTasks } from './held-tasks.ts';
 import { SkippedModules } from './queue/skipped-modules.ts';
 import { ShardedPuts } from './sharded-puts.ts';
@@ -22,7 +23,9 @@ import type { WorkerSettings } from './worker-settings.ts';
 
 /** How often it reports progress, and asks which of its jobs were cancelled. */
 const reviewEveryMs = 100;
-/** After this long without a task, the worker releases its lease and its threads. */
+/** A worker with thousands of jobs asks less often, because each question lists them all. */
+const checkedJobsPerMs = 10;
+/** After this long without a task, the worker releases its lease. */
 const idleMsMax = 5_000;
 /** It takes no tasks while so many completed ones wait for their transactions. */
 const transactionsMax = 64;
@@ -37,6 +40,8 @@ export interface WorkerParts {
   readonly queues: readonly string[] | null;
   readonly stopped: AbortSignal;
   readonly warn: (line: string, error?: string) => void;
+  /** For the failures of tasks. Its limit outlasts the worker. */
+  readonly failures: RareWarnings;
 }
 
 /** The query that waits until there is a task. Workers of all queues use the one that every version has. */
@@ -48,6 +53,7 @@ export class Worker {
   readonly #root: ServiceGroup;
   readonly #ttlMs: number;
   readonly #warn: WorkerParts['warn'];
+  readonly #failures: RareWarnings;
   readonly #call: Call;
   readonly #wakeup = new Wakeup();
   readonly #tasks: HeldTasks;
@@ -65,9 +71,10 @@ export class Worker {
   #idleMsMax = idleMsMax;
   #busyAtMs: number;
 
-  constructor({ cluster, root, runner, settings, queues, stopped, warn }: WorkerParts) {
+  constructor({ cluster, root, runner, settings, queues, stopped, warn, failures }: WorkerParts) {
     this.#root = root;
     this.#warn = warn;
+    this.#failures = failures;
     this.#ttlMs = settings.ttlMs;
     this.#call = new Call(root.clock, {}).endsWith(stopped);
     this.#skipped = new SkippedModules(root.clock, warn);
@@ -76,9 +83,7 @@ export class Worker {
       runner,
       settings.concurrency,
       () => this.#wakeup.wake(),
-      (module, error) => {
-        if (this.#knowsQueues) this.#skipped.add(module, error);
-      },
+      (assignment, failure) => this.#noteFailure(assignment, failure),
     );
     this.#queues = queues;
     this.#knowsQueues = queues !== null;
@@ -118,6 +123,17 @@ export class Worker {
     this.endWhenIdle();
     this.#tasks.drain(drainMs);
     this.#wakeup.wake();
+  }
+
+  /** A job with an id may have no caller that receives its error. Only the cluster knows which attempt is the last. */
+  #noteFailure(assignment: Assignment, failure: Failure): void {
+    const { [assignmentAt.module]: module, [assignmentAt.jobId]: jobId } = assignment;
+    if (failure.isOfWorker === true && this.#knowsQueues) this.#skipped.add(module, failure.message);
+    else if (jobId !== undefined)
+      this.#failures.warn(
+        module,
+        `the task ${module} has failed in an attempt of the job ${JSON.stringify(jobId)}: ${failureText(failure)}`,
+      );
   }
 
   async #exchangeUntilIdle(lease: number): Promise<void> {
@@ -223,9 +239,10 @@ export class Worker {
   }
 
   async #dropCancelledOften(): Promise<never> {
-    for (;;) {
-      await this.#call.step(() => pause(this.#root.clock, reviewEveryMs, this.#call.signal));
+    for (let pauseMs = reviewEveryMs; ; ) {
+      await this.#call.step(() => pause(this.#root.clock, pauseMs, this.#call.signal));
       const { jobs } = this.#tasks;
+      pauseMs = Math.max(reviewEveryMs, jobs.length / checkedJobsPerMs);
       if (jobs.length === 0) continue;
       // A session reads a state that has its own takes, so a job that is missing there has ended.
       const ended = await this.#call.step((options) =>

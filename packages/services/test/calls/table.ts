@@ -3,7 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { Cluster, type Group } from '@quorate/consensus';
 import { Database, type SqlTransaction } from '@quorate/consensus/sql';
 import { ActorSystem, hasCode } from '@quorate/core';
-import { AvailableKv, DurableActors, Files, Jobs, Kv, Locks, Names } from '../../src/index.ts';
+import { AvailableKv, DurableActors, defineTask, Files, Jobs, Kv, Locks, Names } from '../../src/index.ts';
 import { box, etcd, machines, patient, ttlMs, urls } from './app.ts';
 import type { Context, Row } from './trials.ts';
 
@@ -380,6 +380,23 @@ const jobRows: Record<string, Row> = {
   }),
 };
 
+/** The worker takes only the queue of its trial, and the nodes have no module for this URL. */
+const replacedUrl = new URL('replaced.js', import.meta.url);
+const eventLoopRows: Record<string, Row> = {
+  'Jobs.open': {
+    async call({ cluster, id, options, changing }) {
+      const modules = changing({ [replacedUrl.href]: defineTask(done) });
+      const own = { ttlMs, threads: false, concurrency: 500, work: changing([id]), modules };
+      await using jobs = await Jobs.open(cluster, options(own));
+      return await jobs.wait(await jobs.enqueue(replacedUrl, null, { queue: id }), patient);
+    },
+  },
+  'Jobs.close': {
+    ...(jobRows['Jobs.close'] as Row),
+    given: ({ cluster, id }) => Jobs.open(cluster, { ttlMs, threads: false, work: [id] }),
+  },
+};
+
 /** Two blocks. */
 const bytesOf = ({ value, changing }: Context) =>
   changing(Buffer.from(JSON.stringify(value).padStart(1_500)));
@@ -735,6 +752,7 @@ export const table = [
   ['names', nameRows, onDisk],
   ['available keys', availableRows, onDisk],
   ['jobs', jobRows, onDisk],
+  ['jobs with threads: false', eventLoopRows, onDisk],
   ['files', fileRows, onDisk],
   ['actors', actorRows, onDisk],
   ['SQL', sqlRows, onDisk],

@@ -2,23 +2,21 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { environmentOf } from '@quorate/consensus/internal';
 import { systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { EventLoopRunner } from '../../src/compute/event-loop/event-loop-runner.ts';
 import { HeldTasks } from '../../src/compute/held-tasks.ts';
-import { simulatedRunner } from '../../src/compute/process/simulated-runner.ts';
-import type { Assignment, Outcome } from '../../src/job-messages.ts';
+import type { TaskHost } from '../../src/compute/node-files.ts';
+import { defineTask } from '../../src/compute/task.ts';
+import type { Assignment } from '../../src/job-messages.ts';
 
 /** A job of a queue with a limit is taken for an idle thread. If it had to wait, it would start outside its rate. */
 test('a thread is not idle while a series has tasks that may move to it', async () => {
   let nowMs = 0;
   const clock = { ...systemClock, nowMs: () => nowMs };
   const endings: (() => void)[] = [];
-  const runner = simulatedRunner(
-    (_, input) =>
-      new Promise<Outcome>((resolve) => {
-        const end = (): void => resolve(['complete', null, []]);
-        if (input === 'long') endings.push(end);
-        else end();
-      }),
+  const task = defineTask(
+    (input): unknown => input === 'long' && new Promise<void>((resolve) => endings.push(resolve)),
   );
+  const runner = new EventLoopRunner({ clock } as TaskHost, () => task);
   const environment = environmentOf({ stopped: new AbortController().signal });
   const tasks = new HeldTasks({ clock, environment }, runner, 2, () => undefined);
   let lastJob = 0;
@@ -35,6 +33,7 @@ test('a thread is not idle while a series has tasks that may move to it', async 
 
   nowMs += 100;
   tasks.review();
+  await nextTurn();
   expect(endings).toHaveLength(2);
 
   for (const end of endings) end();

@@ -12,8 +12,15 @@ import {
   simulateJobs,
 } from './simulated-jobs.ts';
 
-function calmTest(name: string, run: (simulated: SimulatedJobs) => Promise<void>): void {
+/** For a test that restarts, closes or configures the workers of the nodes. */
+function nodesTest(name: string, run: (simulated: SimulatedJobs) => Promise<void>): void {
   test(name, () => simulateJobs({ seed: 1, faults: false, tuning: largeTuning }, run));
+}
+
+function calmTest(name: string, run: (simulated: SimulatedJobs) => Promise<void>): void {
+  nodesTest(name, run);
+  test(`threads: false: ${name}`, () =>
+    simulateJobs({ seed: 1, faults: false, tuning: largeTuning, threads: false }, run));
 }
 
 const sleepFor = async (durationMs: number, { sleep }: SimulatedTaskContext): Promise<number> => {
@@ -168,7 +175,7 @@ calmTest('the deadline, close and the death of the caller each cancel its tasks'
   expect(await silent).toBe('ERR_LEASE_EXPIRED');
 });
 
-calmTest(
+nodesTest(
   'a new process starts no task of a dead caller, and its job ends with the lease',
   async (simulated) => {
     const { cluster, open, until } = simulated;
@@ -209,7 +216,7 @@ calmTest('a task that returns while it reads a file fails, and writes nothing', 
   expect(await kv.get('early')).toBeUndefined();
 });
 
-calmTest('a task that kills its node fails in the end, though that uses no retry', async (simulated) => {
+nodesTest('a task that kills its node fails in the end, though that uses no retry', async (simulated) => {
   const { cluster, open, task, until } = simulated;
   await using jobs = await open({ ttlMs: 1_000 });
   const nodes: string[] = [];
@@ -248,7 +255,7 @@ calmTest('large results make the window small', async ({ open, task }) => {
   expect(read).toBeLessThanOrEqual(20 + 36);
 });
 
-calmTest('after close no lease is left, so nothing is renewed', async ({ cluster, open, task }) => {
+nodesTest('after close no lease is left, so nothing is renewed', async ({ cluster, open, task }) => {
   const jobs = await open();
   await jobs.run(task(sleepFor), 1);
   await jobs.close();
@@ -296,7 +303,7 @@ calmTest('a task that passes a limit fails, and is told which', async ({ open, t
   }
 });
 
-calmTest('bad arguments are refused', async ({ cluster, open, task }) => {
+nodesTest('bad arguments are refused', async ({ cluster, open, task }) => {
   const wrong = (value: unknown) => value as never;
   const openings = [{ concurrency: 0 }, { ttlMs: 10 }, { heapMiB: 1 }, { threads: 2 }];
   for (const options of openings) expect(await codeOf(open(wrong(options)))).toBe('ERR_OPTION_INVALID');

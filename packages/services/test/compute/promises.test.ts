@@ -111,6 +111,11 @@ describe.each(algorithms)('%s', (algorithm) => {
     test.each(seedsOf(place))(`${one.name}, seed %i`, (seed) => simulate(one, algorithm, seed));
 });
 
+for (const [place, one] of Object.values(promises).entries())
+  test.each(seedsOf(place))(`threads: false: ${one.name}, seed %i`, (seed) =>
+    simulate({ ...one, simulation: { ...one.simulation, threads: false } }, 'raft', seed),
+  );
+
 test('every promise has a planted bug', () => {
   expect(new Set(plantedBugs.map((planted) => planted.test))).toEqual(new Set(Object.values(promises)));
 });

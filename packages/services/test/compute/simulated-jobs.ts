@@ -1,10 +1,9 @@
 /** Jobs on a simulated cluster: the real state machine, client and worker actor, with tasks that take virtual time. */
 import { basename } from 'node:path';
+import type { Clock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
-import { runAttempt } from '../../src/compute/attempt.ts';
-import { NodeFiles } from '../../src/compute/node-files.ts';
-import { simulatedRunner } from '../../src/compute/process/simulated-runner.ts';
+import { EventLoopRunner } from '../../src/compute/event-loop/event-loop-runner.ts';
 import { defineWorkerActor, workersName } from '../../src/compute/worker-actor.ts';
 import {
   blockActor,
@@ -34,7 +33,13 @@ export interface SimulatedJobs {
 export type Circumstances = Pick<
   ClusterSimulationOptions,
   'algorithm' | 'seed' | 'faults' | 'calm' | 'tuning' | 'stateMachines'
->;
+> & {
+  /** With `false`, three client processes run the tasks on their event loops, and a task's `node` names one of them. */
+  readonly threads?: boolean;
+};
+
+/** A test defines its tasks after `open`, so `modules` has room for this many. */
+const tasksMax = 20;
 
 /** For states of megabytes. */
 export const largeTuning = {
@@ -44,26 +49,32 @@ export const largeTuning = {
 };
 
 export async function simulateJobs(
-  circumstances: Circumstances,
+  { threads = true, ...circumstances }: Circumstances,
   run: (simulated: SimulatedJobs) => Promise<void>,
 ): Promise<void> {
   const tasks: ((input: never, context: SimulatedTaskContext) => unknown)[] = [];
-  const workers = defineWorkerActor((actor) =>
-    simulatedRunner((module, input, host) => {
-      const { node, clock } = actor;
-      const task = defineTask((given: never, context) =>
-        tasks[Number(basename(module))]?.(given, {
-          ...context,
-          node,
-          sleep: (durationMs) => pause(clock, durationMs, context.signal),
-        }),
-      );
-      return runAttempt(task, input, {
-        ...host,
-        read: (path, range) => new NodeFiles(actor).read(path, range, host.signal),
-      });
-    }),
+  const urlOf = (index: number): URL => new URL(String(index), import.meta.url);
+  const taskAt = (index: number, node: string, clock: Clock) =>
+    defineTask((given: never, context) =>
+      tasks[index]?.(given, {
+        ...context,
+        node,
+        sleep: (durationMs) => pause(clock, durationMs, context.signal),
+      }),
+    );
+  const workers = defineWorkerActor(
+    (actor) =>
+      new EventLoopRunner(actor, (module) => taskAt(Number(basename(module)), actor.node, actor.clock)),
   );
+  const startProcess = (cluster: WorkloadCluster, name: string, given: JobsOptions): Promise<Jobs> => {
+    const client = cluster.addClient(name);
+    const modules = Array.from({ length: tasksMax }, (_, at) => [
+      urlOf(at).href,
+      taskAt(at, name, client.clock),
+    ]);
+    return Jobs.open(client, { ...given, threads: false, modules: Object.fromEntries(modules) });
+  };
+  let processes: Promise<unknown> | undefined;
   const options = {
     ...circumstances,
     stateMachines: { ...serviceStateMachines, ...circumstances.stateMachines },
@@ -72,9 +83,14 @@ export async function simulateJobs(
   await simulateCluster(options, (cluster) =>
     run({
       cluster,
-      open: (given = {}, client = cluster) =>
-        Jobs.open(client, { concurrency: 2, timeoutMs: 120_000, ...given }),
-      task: (code) => new URL(String(tasks.push(code) - 1), import.meta.url),
+      async open(given = {}, client = cluster) {
+        const all = { concurrency: 2, timeoutMs: 120_000, ...given };
+        if (threads) return Jobs.open(client, all);
+        processes ??= Promise.all(['x', 'y', 'z'].map((name) => startProcess(cluster, name, all)));
+        await processes;
+        return Jobs.open(client, { work: [], ...all });
+      },
+      task: (code) => urlOf(tasks.push(code) - 1),
       async until(holds) {
         const untilMs = cluster.clock.nowMs() + 120_000;
         while (!holds()) {

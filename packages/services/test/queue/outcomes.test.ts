@@ -9,6 +9,7 @@ import { withFiles } from '../files/in-simulation.ts';
 
 function calmTest(name: string, run: (simulated: SimulatedJobs) => Promise<void>): void {
   test(name, () => simulateJobs({ seed: 1, faults: false }, run));
+  test(`threads: false: ${name}`, () => simulateJobs({ seed: 1, faults: false, threads: false }, run));
 }
 
 function processWarnings(): () => string[] {

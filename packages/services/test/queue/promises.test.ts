@@ -92,6 +92,11 @@ for (const [place, one] of Object.values(promises).entries())
     simulate(one, algorithms[seed % algorithms.length] as string, seed),
   );
 
+for (const [place, one] of Object.values(promises).entries())
+  test.each(seedsOf(place))(`threads: false: ${one.name}, seed %i`, (seed) =>
+    simulate({ ...one, simulation: { ...one.simulation, threads: false } }, 'raft', seed),
+  );
+
 test('every promise has a planted bug', () => {
   expect(new Set(plantedBugs.map(([tested]) => tested))).toEqual(new Set(Object.values(promises)));
 });

@@ -9,6 +9,8 @@ import { range } from '../contract/steps.ts';
 
 function calmTest(name: string, run: (simulated: SimulatedJobs) => Promise<void>): void {
   test(name, () => simulateJobs({ seed: 1, faults: false, tuning: largeTuning }, run));
+  test(`threads: false: ${name}`, () =>
+    simulateJobs({ seed: 1, faults: false, tuning: largeTuning, threads: false }, run));
 }
 
 calmTest('a job is seen in each of its states, and is gone after keepMs', async ({ cluster, open, task }) => {

@@ -59,7 +59,13 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     this.name = name;
     this.clock = node.clock;
     this.stopped = stopped;
-    provideEnvironment(this, { nonce: () => `${run.nonces.next()} ${run.nonces.next()}` });
+    provideEnvironment(this, {
+      nonce: () => `${run.nonces.next()} ${run.nonces.next()}`,
+      simulation: {
+        hasActor: (actor) => run.actors.has(actor),
+        standStillFor: (work) => run.time.standStillFor(work),
+      },
+    });
     this.#run = run;
     this.#node = node;
     const { version, machines } = run.releases.of(name);

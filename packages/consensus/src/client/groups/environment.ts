@@ -9,6 +9,13 @@ export interface Environment extends Capabilities {
   readonly leaseSlackMs: number;
   /** Undefined on a node. */
   readonly process?: OwnProcess;
+  /** Set in `simulateCluster`, which has neither threads nor a platform. */
+  readonly simulation?: {
+    /** Whether `spawn` finds a service actor of this name. */
+    hasActor(name: string): boolean;
+    /** Stops virtual time until real work, such as an import, has ended. */
+    standStillFor<T>(work: () => Promise<T>): Promise<T>;
+  };
   /** The URL that this process has for a key of `stateMachines`. */
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */

@@ -1,0 +1,72 @@
+// @module-tag slow
+/** Who learns that a job has failed. */
+import { expect, test } from 'vitest';
+import { DurableActors, defineDurableActor, defineTask, Jobs, type Reply } from '../../src/index.ts';
+import { simulatedWorkerModules } from '../../src/internal.ts';
+import { inWorld, taskUrl } from './jobs-in-a-world.ts';
+
+const failing = defineTask(() => {
+  const error = new TypeError('declined', { cause: new Error('the reason') });
+  throw Object.assign(error, { code: 'E_CARD', status: 409, request: { token: 'hidden' } });
+});
+const otherUrl = new URL('other.js', taskUrl);
+const orderUrl = new URL('simulated:order');
+const order = defineDurableActor({
+  state: { errors: [] as unknown[] },
+  tasks: { pay: taskUrl },
+  methods: {
+    forget: ({ enqueue }) => enqueue('pay', null),
+    pay: ({ enqueue }) => enqueue('pay', null, { reply: 'paid' }),
+    errors: ({ state }) => state.errors,
+  },
+  replies: { paid: ({ state }, reply: Reply) => void state.errors.push(reply.ok || reply.error) },
+});
+const modules = {
+  [orderUrl.href]: order,
+  ...simulatedWorkerModules([
+    [taskUrl, failing],
+    [otherUrl, failing],
+  ]),
+};
+const play = (script: Parameters<typeof inWorld>[0]) =>
+  inWorld(script, modules, { stateMachines: { order: orderUrl } });
+
+test.each([
+  ['on a node', {}],
+  [
+    'with work',
+    { work: ['default'], threads: false, modules: { [taskUrl.href]: failing, [otherUrl.href]: failing } },
+  ],
+])('%s, jobs without a caller cause one warning a minute for each module', (_, options) =>
+  play(async ({ world, cluster, warnings }) => {
+    await using jobs = await Jobs.open(cluster, options);
+    await using orders = await DurableActors.open(cluster, 'order', order, { jobs });
+    const warningsAfter = async (call: Promise<unknown>, waitMs: number): Promise<string[]> => {
+      await call;
+      await world.sleep(waitMs);
+      return warnings.splice(0);
+    };
+    await expect(jobs.run(taskUrl, null)).rejects.toThrow('declined');
+    expect(await warningsAfter(jobs.enqueue(taskUrl, null, { id: 'first' }), 10_000)).toEqual([
+      expect.stringMatching(
+        /no-such-file\.js .* "first": TypeError: declined\n.*failed-jobs\.test\.ts.*the reason/s,
+      ),
+    ]);
+    expect(await warningsAfter(jobs.enqueue(taskUrl, null), 10_000)).toEqual([]);
+    expect(await warningsAfter(jobs.schedule('tick', otherUrl, null, { everyMs: 10_000 }), 45_000)).toEqual([
+      expect.stringMatching(/other\.js .* "tick@/),
+    ]);
+    expect(await warningsAfter(orders.at('a').forget(), 5_000)).toEqual([expect.stringContaining('"order-')]);
+  }),
+);
+
+test('a reply has the scalar properties of the error as its details', () =>
+  play(async ({ world, cluster }) => {
+    await using jobs = await Jobs.open(cluster);
+    await using orders = await DurableActors.open(cluster, 'order', order, { jobs });
+    await orders.at('a').pay();
+    await world.sleep(10_000);
+    expect(await orders.at('a').errors()).toEqual([
+      { message: 'declined', code: 'E_CARD', details: { status: 409 } },
+    ]);
+  }));
