@@ -272,11 +272,11 @@ async function failOverPostgres(world) {
   assert.equal(await (await spawn(world, 'b').start(options)).propose(3, patient), 3);
 }
 
-/** The previous version of a definition keeps its actors on the heap, as release 0.3.0 did. */
+/** The first version of a definition keeps its actors on the heap, as release 0.3.0 did. */
 async function convertActors(world) {
   const counter = defineDurableActor({ state: { count: 0 }, methods: { add: ({ state }) => ++state.count } });
   const options = { stateMachines: { counter: stateMachine }, storage: common.storage, nodes: 1 };
-  for (const [at, definition] of [counter.previous, counter].entries()) {
+  for (const [at, definition] of [counter.previous.previous, counter].entries()) {
     const process = world.machine('a').spawn({ modules: { [stateMachine]: definition } });
     const cluster = await process.start(options);
     const counters = await DurableActors.open(cluster, 'counter', counter, patient);

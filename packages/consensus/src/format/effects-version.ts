@@ -3,15 +3,25 @@
 /** The first of them. All callers use it, and a group that an earlier release may open begins at it. */
 export const effectsVersion = 2 ** 30;
 /** From this version on, a group is kept in pages, has collections and dictionaries, and records the defaults of fields. */
-export const newestEffectsVersion: number = effectsVersion + 1;
+export const pagedActorsVersion: number = effectsVersion + 1;
+/** From this version on, a group keeps the answers to calls with an idempotency key. */
+export const keyedActorsVersion: number = effectsVersion + 2;
+export const newestEffectsVersion: number = keyedActorsVersion;
+/** Those after the first, ascending. */
+export const laterEffectsVersions: readonly number[] = [pagedActorsVersion, keyedActorsVersion];
 
 export function logsEffects(version: number | undefined): boolean {
-  return version === effectsVersion || version === newestEffectsVersion;
+  return version !== undefined && version >= effectsVersion && version <= newestEffectsVersion;
+}
+
+export function keepsActorsInPages(version: number): boolean {
+  return version >= pagedActorsVersion && logsEffects(version);
 }
 
 /** For messages. The app's author has never seen the numbers above. */
 export function describeVersion(version: number): string {
   if (version === effectsVersion) return "the actors' format of release 0.3.0";
+  if (version === pagedActorsVersion) return "the actors' format of release 0.4.0";
   return version === newestEffectsVersion ? "the actors' current format" : `version ${version}`;
 }
 

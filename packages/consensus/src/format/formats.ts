@@ -3,7 +3,7 @@
  *
  * Stored data cannot go back to an earlier format, so a cluster uses those of a release only once all its members run it.
  */
-import { effectsVersion, logsEffects, newestEffectsVersion } from './effects-version.ts';
+import { effectsVersion, logsEffects, newestEffectsVersion, pagedActorsVersion } from './effects-version.ts';
 import { newestLevel } from './level.ts';
 
 export const servicesKey = 'quorate-services';
@@ -29,6 +29,7 @@ export const newestFormats: Formats = {
 const earlierReleases: readonly (Formats & { readonly release: string })[] = [
   { release: '0.2.0', level: 3, services: 4, database: 1, actors: effectsVersion },
   { release: '0.3.0', level: 4, services: 5, database: 2, actors: effectsVersion },
+  { release: '0.4.0', level: 5, services: 6, database: 2, actors: pagedActorsVersion },
 ];
 
 const parts = Object.keys(noFormats) as readonly (keyof Formats)[];

@@ -1,6 +1,6 @@
 /** The state machines of the named groups, in the thread of a node. `hosts/local/node-modules.ts` is the app's side. */
 import type { LoadOptions } from '@quorate/core';
-import { logsEffects } from '../format/effects-version.ts';
+import { describeVersion, logsEffects } from '../format/effects-version.ts';
 import { actorsKey, type GuestsMessage, levelKey } from '../format/guest-versions.ts';
 import { foundingLevel, newestLevel } from '../format/level.ts';
 import type { MachineMessage, NodeArgument } from '../format/node-message.ts';
@@ -147,7 +147,7 @@ export class NodeMachines {
       .slice(0, 8)
       .map(([name]) => name)
       .join(', ');
-    return `every process of the directory needs version ${to}, but these run an earlier release or have not opened the group: ${names}. Reload them, with the module of a named group in the option stateMachines`;
+    return `every process of the directory needs ${describeVersion(to)}, but these run an earlier release or have not opened the group: ${names}. Reload them, with the module of a named group in the option stateMachines`;
   }
 
   #supplied(key: string): Promise<string> {

@@ -6,14 +6,14 @@ import { defineStateMachine, type StateMachineDefinition } from '@quorate/consen
 import { builtInKey, type WallTimeUser, wallTimeKey } from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
 import { defineDurableActor, handlersOf } from '../actors/definition.ts';
-import { actorCommandKind, effectsVersion, newestEffectsVersion } from '../actors/message.ts';
+import { actorCommandKind, effectsVersion, laterEffectsVersions } from '../actors/message.ts';
 import { createEffectMachine } from '../actors/replicated/effect-machine.ts';
 import { createMachine } from '../actors/replicated/machine.ts';
 import { packState } from '../actors/replicated/packed-state.ts';
 
 const noHandlers = handlersOf(defineDurableActor({ state: null, methods: {} }));
 
-function createPassive(isNewestVersion: boolean): ReturnType<typeof createEffectMachine> {
+function createPassive(version: number): ReturnType<typeof createEffectMachine> {
   const machine = createEffectMachine(
     noHandlers,
     packState(null),
@@ -25,7 +25,7 @@ function createPassive(isNewestVersion: boolean): ReturnType<typeof createEffect
       noteApplied: () => undefined,
       mustWait: () => false,
     }),
-    isNewestVersion,
+    version,
   );
   const never = (): number => Number.POSITIVE_INFINITY;
   return {
@@ -39,13 +39,15 @@ function createPassive(isNewestVersion: boolean): ReturnType<typeof createEffect
   };
 }
 
-const previous = defineStateMachine({ version: effectsVersion }, () =>
-  createPassive(false),
-) as StateMachineDefinition;
-
 /** For definitions without `version`. On etcd, a node of the command line loads this, and it begins no upgrade. */
-export default defineStateMachine({ version: newestEffectsVersion, previous, servesPrevious: true }, () =>
-  createPassive(true),
+export default laterEffectsVersions.reduce(
+  (previous, version) =>
+    defineStateMachine({ version, previous, servesPrevious: true }, () =>
+      createPassive(version),
+    ) as StateMachineDefinition,
+  defineStateMachine({ version: effectsVersion }, () =>
+    createPassive(effectsVersion),
+  ) as StateMachineDefinition,
 ) as StateMachineDefinition;
 
 /** For definitions with `version`. @param onNeedsCode is told of an entry that runs a handler, which voids the state */

@@ -9,6 +9,7 @@ import { decoded, type InspectedActor, runAgain, timersBehind } from '../../src/
 import { decodeEffects } from '../../src/actors/replicated/effects.ts';
 import { type Collection, collection, DurableActors, defineDurableActor } from '../../src/index.ts';
 import { call, Log } from './log.ts';
+import { asOf } from './releases.ts';
 import { keysOf, runLater, type Shelf, script, shelf } from './shelf.ts';
 
 type Run = (actor: Shelf) => unknown;
@@ -278,7 +279,7 @@ test('code without a collection keeps its entries, until it removes the actor', 
 });
 
 test('before the upgrade, whatever uses a collection waits, even if the handler catches the error', () => {
-  const log = new Log([shelf.previous ?? expect.unreachable()]);
+  const log = new Log([asOf('0.3.0', shelf)]);
   const careless: Run = (actor) => {
     try {
       fill(1)(actor);

@@ -9,6 +9,7 @@ import { migrated } from '../../../consensus/src/replication/state/migration.ts'
 import { type ActorView, decoded, type InspectedActor, type ListedActor } from '../../src/actors/message.ts';
 import type { ActorMachine } from '../../src/actors/replicated/machine.ts';
 import { decodeState, packState } from '../../src/actors/replicated/packed-state.ts';
+import { asOf } from './releases.ts';
 import { versioned, words } from './word-counts.ts';
 
 const context = { position: 1, timeMs: 0, leaseTimeMs: 0, random: () => 0, notify: () => undefined };
@@ -66,7 +67,7 @@ test.each([
 });
 
 test.each([
-  ['without a version', words.previous, ['once', 'again']],
+  ['without a version', asOf('0.3.0', words), ['once', 'again']],
   ['with a version', versioned, ['again', 'again']],
 ])('beside a member of 0.3.0, an actor %s stores plain objects, and warns', (_, definition, expected) => {
   const { machine, warnings, count } = start(definition, 4);

@@ -3,6 +3,7 @@
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { collection, DurableActors, defineDurableActor } from '../../src/index.ts';
+import { asOf } from './releases.ts';
 import { keysOf, runLater, type Shelf, script, shelf } from './shelf.ts';
 import { storage, type Way, ways } from './ways.ts';
 
@@ -146,7 +147,7 @@ test('a call that uses a collection and a follower wait until the last member ha
     const [{ cluster }, , old] = await Promise.all([
       startMember(first as Way[number], shelf),
       startMember(second as Way[number], shelf),
-      startMember(last as Way[number], shelf.previous),
+      startMember(last as Way[number], asOf('0.3.0', shelf)),
     ]);
     const shelves = await DurableActors.open(cluster, 'shelf', shelf, patient);
     const followed = all(shelves.entries('a', 'items', { follow: true, limit: 1 }));
@@ -192,7 +193,7 @@ test('a timer that waits for the upgrade is not overtaken by a later one', async
     const [{ cluster }, , old] = await Promise.all([
       startMember(first as Way[number], alarm),
       startMember(second as Way[number], alarm),
-      startMember(last as Way[number], alarm.previous),
+      startMember(last as Way[number], asOf('0.3.0', alarm)),
     ]);
     const alarms = await DurableActors.open(cluster, 'alarm', alarm, patient);
     await alarms.at('a', patient).set();

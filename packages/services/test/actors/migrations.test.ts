@@ -7,6 +7,7 @@ import { codeTooOld } from '../../src/actors/message.ts';
 import { decodeEffects } from '../../src/actors/replicated/effects.ts';
 import { type DurableActor, defineDurableActor } from '../../src/index.ts';
 import { call, Log, type Machine } from './log.ts';
+import { asOf } from './releases.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each release has another state
 type Step = (state: any, id: string) => unknown;
@@ -52,7 +53,7 @@ describe('defaults', () => {
     const log = new Log([definition]);
     expect(wakeAtMs(log, 0)).toBe(Number.POSITIVE_INFINITY);
     expect([logged(log), logged(log)]).toEqual([[[0, 'price', Uint8Array.of(5)]], undefined]);
-    expect(logged(new Log([definition.previous as StateMachineDefinition]))).toBeUndefined();
+    expect(logged(new Log([asOf('0.3.0', definition)]))).toBeUndefined();
   });
 
   test.for<Step[]>([[], [() => undefined]])('that of a dropped field does not return: %#', async (steps) => {
@@ -76,7 +77,7 @@ describe('defaults', () => {
   /** Migrates an actor of a group that has recorded nothing, as under 0.3.0. */
   function migrateUnrecorded(step: Step, name = 'tea', more = {}) {
     const definitions = [release({ name }), release({ name: '', cents: 0, ...more }, step)];
-    const log = new Log(definitions.map(({ previous }) => previous as StateMachineDefinition));
+    const log = new Log(definitions.map((definition) => asOf('0.3.0', definition)));
     run(log, 0, call('a', 'touch'));
     return { outcome: run(log, 1, call('a', 'touch'))[0], state: log.get('a'), warnings: log.warnings };
   }

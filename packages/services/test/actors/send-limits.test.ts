@@ -8,6 +8,7 @@ import { loadMax, messageFrom, noLoad, rowOf } from '../../src/actors/replicated
 import { requireRoomForMessages } from '../../src/actors/replicated/send-limits.ts';
 import { account } from './bank.ts';
 import type { Machine } from './log.ts';
+import { asOf } from './releases.ts';
 
 const mebibyte = new Uint8Array(2 ** 20);
 const forwarded = Number.POSITIVE_INFINITY;
@@ -102,7 +103,7 @@ test('the stuck messages of a definition are bounded', () => {
 });
 
 test('whether a full inbox accepts a message depends only on the command and the version', () => {
-  const results = [account.previous, account].map((definition) => {
+  const results = [asOf('0.3.0', account), account].map((definition) => {
     const machine = definition?.create() as Machine;
     const { mail } = machine[builtInKey].state();
     stop(mail, 'setAside', fill(mail, 'a', 'b', 256));

@@ -12,7 +12,7 @@
  * if all members of the group are ready, and after it they do not wait for a member that is down.
  */
 import { type Clock, messageOf, type NodeId, type Random } from '@quorate/core';
-import { describeVersion, logsEffects } from '../../format/effects-version.ts';
+import { describeVersion, logsEffects, pagedActorsVersion } from '../../format/effects-version.ts';
 import type { Epoch } from '../../format/epoch.ts';
 import { builtInKindOf } from '../../format/formats.ts';
 import { foundingLevel, keepsTypes, newestLevel } from '../../format/level.ts';
@@ -188,6 +188,7 @@ export class Upgrade {
       if (!state.isMachineInForce && versions[0] !== state.versions[0])
         return [`the oldest version is ${versions[0]} on ${member} and ${state.versions[0]} on ${node}`];
       if (versions.includes(state.newestVersion)) return [];
+      if (versions.at(-1) === pagedActorsVersion) return [`${member} runs an earlier release`];
       if (logsEffects(versions.at(-1))) return [`${member} has not converted the durable actors yet`];
       return [`${member} has version ${versions.at(-1)}`];
     });

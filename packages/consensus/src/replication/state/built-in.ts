@@ -55,6 +55,8 @@ export interface BuiltIn<State = unknown> {
   lastRun?(): readonly string[];
   /** Takes over the state of an earlier version, whose machine must not be used afterwards. */
   adopt(state: State): void;
+  /** Makes this very machine follow a later version. One with pages needs it, because `adopt` would leave them behind. */
+  raiseTo?(version: number): void;
   /** Whether a command adds data that is still accepted while the memory is full, until the reserve is used up too. */
   usesReserve?(command: unknown): boolean;
   /** A command that frees memory without deleting data, if there is enough to free. */

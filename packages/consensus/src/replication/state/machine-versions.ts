@@ -1,6 +1,6 @@
 /** The versions of a state machine that a module holds through `previous`, and the errors for data of any other. */
 import { CodedError } from '@quorate/core';
-import { effectsVersion, newestEffectsVersion, versionChangeOfActors } from '../../format/effects-version.ts';
+import { keepsActorsInPages, versionChangeOfActors } from '../../format/effects-version.ts';
 import type { EpochRecord } from '../../format/epoch.ts';
 import type { StateMachineDefinition } from '../state-machine.ts';
 import { startOverAdvice } from './app-code.ts';
@@ -69,8 +69,8 @@ export function canUpgrade(versions: readonly number[], from: number, to: number
 export function servedVersionsOf(definition: StateMachineDefinition): readonly number[] {
   const { version, previous, servesPrevious } = definition;
   // The app has chosen which of its own versions are served, and a version of Quorate does not change that.
-  if (ofApp(definition) !== definition && servesPrevious)
-    return [...servedVersionsOf(ofApp(definition)), version];
+  if (previous !== undefined && ofApp(definition) !== definition && servesPrevious)
+    return [...servedVersionsOf(previous), version];
   if (servesPrevious === 'all') return versionsOf(definition);
   return servesPrevious === true && previous !== undefined ? [previous.version, version] : [version];
 }
@@ -78,7 +78,7 @@ export function servedVersionsOf(definition: StateMachineDefinition): readonly n
 /** For durable actors without `version`, the definition that has the app's `previous` and `servesPrevious`. */
 function ofApp(definition: StateMachineDefinition): StateMachineDefinition {
   const { version, previous } = definition;
-  return version === newestEffectsVersion && previous?.version === effectsVersion ? previous : definition;
+  return keepsActorsInPages(version) && previous?.version === version - 1 ? ofApp(previous) : definition;
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA when the module lacks this version */

@@ -6,6 +6,7 @@
  * most one copy is on the heap.
  */
 import { CodedError, encodableText, messageOf, placeOf } from '@quorate/core';
+import { keepsActorsInPages } from '../../format/effects-version.ts';
 import type { StateMachine, StateMachineDefinition } from '../state-machine.ts';
 import { createMachine } from './app-machine.ts';
 import { builtInKey } from './built-in.ts';
@@ -46,6 +47,8 @@ export async function migrated(machine: Machine, migration: Migration): Promise<
   const last = definitionOf(definition, to);
   let take = () => takeSnapshotOf(machine, isUnchanged, level);
   for (const next of chainOf(last).filter(({ version }) => version > from && version < to)) {
+    // Every version of durable actors with pages restores a snapshot of the heap, so they are converted only once.
+    if (builtInKey in next && keepsActorsInPages(next.version)) continue;
     const snapshot = await snapshotAfter(take, next, migration);
     take = () => snapshot;
   }

@@ -153,8 +153,7 @@ export class ReplicatedState extends MachineView {
     const conversion = this.#machine.conversionTo(version);
     const migrated =
       this.#machine.paged?.upgrade?.(this.#upgradeTo(version, remedy)) ??
-      (conversion && (await conversion.finish(clock))) ??
-      this.#machine.raisedInPlace(version) ??
+      this.#machine.raisedInPlace(version, conversion && (await conversion.finish(clock))) ??
       (await this.#machine.migrated({
         to: version,
         countFrom: this.#countFrom,

@@ -3,8 +3,8 @@
  * snapshot, and what it throws.
  */
 
-import { CodedError } from '@quorate/core';
-import { newestEffectsVersion } from '../../format/effects-version.ts';
+import { CodedError, invariant } from '@quorate/core';
+import { keepsActorsInPages, pagedActorsVersion } from '../../format/effects-version.ts';
 import type { ActorTotals } from '../../format/node-message.ts';
 import { CommandRun, shortMessageOf } from '../../format/outcomes.ts';
 import type { BatchHeader } from '../../format/payload.ts';
@@ -366,11 +366,17 @@ export class RunningMachine {
     return takeSnapshotOf(this.#machine, this.#watchChanges(), level, this.#guard);
   }
 
-  /** Replaces the machine with a blank one, into which a snapshot of `version` can be restored. */
+  /** Changes to a machine into which a snapshot of `version` can be restored. */
   recreate(version: number): void {
+    const definition = definitionOf(this.#definition, version);
+    const raiseTo = this.#machine[builtInKey]?.raiseTo;
     this.#abandonConversion();
-    void this.paged?.pages.close();
-    this.#machine = createMachine(definitionOf(this.#definition, version), this.#group);
+    // A handler may be reading the pages of durable actors, so they stay open until `restore` has replaced them.
+    if (raiseTo !== undefined && version > this.#version && keepsActorsInPages(version)) raiseTo(version);
+    else {
+      void this.paged?.pages.close();
+      this.#machine = createMachine(definition, this.#group);
+    }
     this.#version = version;
     this.settle();
   }
@@ -435,12 +441,19 @@ export class RunningMachine {
     );
   }
 
-  /** Defined if the upgrade to `version` moves durable actors from the heap into pages, and runs no code of the app. */
+  #movesIntoPages(version: number): boolean {
+    return keepsActorsInPages(version) && this.#version < pagedActorsVersion;
+  }
+
+  /**
+   * Defined if the upgrade to `version` moves durable actors from the heap into pages, and runs no code of the app. The
+   * STOP may name any version with pages, so the one copy has the first of them, and `raisedInPlace` raises it.
+   */
   conversionTo(version: number): Conversion<Machine> | undefined {
     const present = this.#machine[builtInKey];
-    if (version !== newestEffectsVersion || version <= this.#version) return undefined;
+    if (!this.#movesIntoPages(version)) return undefined;
     if (present?.actorTotals === undefined || this.convertsUpTo(version)) return undefined;
-    const create = (): Machine => createMachine(definitionOf(this.#definition, version));
+    const create = (): Machine => createMachine(definitionOf(this.#definition, pagedActorsVersion));
     this.#conversion ??= new Conversion(create, present.state(), this.#home);
     return this.#conversion;
   }
@@ -448,7 +461,7 @@ export class RunningMachine {
   /** Prepares the upgrade to `version`. @returns why this replica is not ready for it */
   prepareFor(version: number, clock: SliceClock): string | undefined {
     // A conversion that began now would copy the state that is being replaced.
-    if (this.#isRestoring) return version === newestEffectsVersion ? 'is restoring a snapshot' : undefined;
+    if (this.#isRestoring) return this.#movesIntoPages(version) ? 'is restoring a snapshot' : undefined;
     return this.conversionTo(version)?.obstacle(clock);
   }
 
@@ -475,11 +488,16 @@ export class RunningMachine {
   }
 
   /** @returns a machine for `adopt` that has taken over the state; undefined if the state has to be migrated */
-  raisedInPlace(version: number): Machine | undefined {
-    const present = this.#machine[builtInKey];
+  raisedInPlace(version: number, machine: Machine = this.#machine): Machine | undefined {
+    const present = machine[builtInKey];
     if (present === undefined || this.convertsUpTo(version)) return undefined;
+    if (present.raiseTo !== undefined && keepsActorsInPages(version)) {
+      present.raiseTo(version);
+      return machine;
+    }
     const next: Machine = createMachine(definitionOf(this.#definition, version));
     if (next[builtInKey] === undefined) return undefined;
+    invariant(next[pagedKey] === undefined, 'a state is not adopted without its pages');
     next[builtInKey].adopt(present.state());
     return next;
   }

@@ -9,8 +9,8 @@ import {
   type ActorGroup,
   type Backlog,
   actorCommandKind as kind,
-  newestEffectsVersion,
   type OutgoingPage,
+  pagedActorsVersion,
 } from '../message.ts';
 import type { GroupState } from '../replicated/group-state.ts';
 import type { Outgoing } from '../replicated/mail.ts';
@@ -104,7 +104,7 @@ export class LeaderCourier {
   /** Under an earlier version, the leader of the receiving group may be of a release that rejects the query. */
   async #readBacklog(): Promise<Backlog> {
     const { name, signal } = this.#host;
-    if (this.#host.version() < newestEffectsVersion) return noBacklog;
+    if (this.#host.version() < pagedActorsVersion) return noBacklog;
     const backlog = await this.#callTarget((target) => target.query(['backlog', name], { signal }));
     this.#backlog = (backlog as Backlog | undefined) ?? noBacklog;
     return this.#backlog;

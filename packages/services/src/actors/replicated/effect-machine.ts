@@ -11,6 +11,7 @@ import {
   actorCommandKind as kind,
   type Load,
   type MailCommand,
+  pagedActorsVersion,
   runAgain,
 } from '../message.ts';
 import { inPages } from '../store/paged-machine.ts';
@@ -48,8 +49,9 @@ export function createEffectMachine(
   handlers: Handlers,
   initialState: PackedState,
   createSource: (state: () => GroupState) => EffectSource,
-  isNewestVersion: boolean,
+  firstVersion: number,
 ): ActorMachine<ActorCommand | MailCommand, WallTimeUser> {
+  const isPaged = firstVersion >= pagedActorsVersion;
   // Time, queries and snapshots are the same as with a version.
   const base = createMachine(handlers, initialState);
   const scheduler = base[wallTimeKey];
@@ -72,7 +74,7 @@ export function createEffectMachine(
   };
 
   function stuckOf(given: Load | undefined): Readonly<Load> {
-    if (!isNewestVersion || !given) return noLoad;
+    if (!isPaged || !given) return noLoad;
     return { count: numberSchema(given.count, 'count'), bytes: numberSchema(given.bytes, 'bytes') };
   }
 
@@ -85,7 +87,12 @@ export function createEffectMachine(
 
   const machine: ActorMachine<ActorCommand | MailCommand, WallTimeUser> = {
     ...base,
-    [builtInKey]: { ...base[builtInKey], effects, problem: () => source.problem ?? scheduler.state.problem },
+    [builtInKey]: {
+      ...base[builtInKey],
+      effects,
+      problem: () => source.problem ?? scheduler.state.problem,
+      ...(isPaged && { raiseTo: () => undefined }),
+    },
     [wallTimeKey]: {
       // The timers of a wake have already run on its proposer.
       advance: (stamp, context) => scheduler.advance(stamp, context, false),
@@ -115,7 +122,7 @@ export function createEffectMachine(
           return mail.confirm(command[1], numberSchema(command[2], 'through'), moverOf(command[3]));
         case kind.hold:
           // The earlier version rejects it, as release 0.3.0 does.
-          if (!isNewestVersion) return base.apply(command as never, context);
+          if (!isPaged) return base.apply(command as never, context);
           return mail.hold(command[1], holdsSchema(command[2], 'holds'));
         case kind.reportFailure:
           return mail.reportFailure(
@@ -141,13 +148,13 @@ export function createEffectMachine(
     // Any call may add data. `Proposing.admits` learns which ones do.
     addsData: (command) => command[0] === kind.call,
     query(query) {
-      if (query[0] === 'targets' && query[2] && isNewestVersion) return neverAnswered();
+      if (query[0] === 'targets' && query[2] && isPaged) return neverAnswered();
       if (query[0] === 'turn' && source.mustWait(query[1])) return new NotYet(query[1]);
       if (query[0] === 'entries' || (query[0] === 'get' && query[2] === undefined)) source.noteRead(query[1]);
       return scheduler.state.query(query, source.obstacleOf);
     },
   };
-  return isNewestVersion ? inPages(machine) : machine;
+  return isPaged ? inPages(machine) : machine;
 }
 
 /** Whether the handlers have seen the actor and its messages as they are now. This is why exactly one run counts. */

@@ -7,7 +7,7 @@ import type { Actor } from './actor-table.ts';
 import type { DefaultRow } from './defaults.ts';
 import type { Patch } from './patch.ts';
 
-/** `tag` identifies the entry, and `proposer` the replica that has run its handlers. `defaults` needs `newestEffectsVersion`. */
+/** `tag` identifies the entry, and `proposer` the replica that has run its handlers. `defaults` needs `pagedActorsVersion`. */
 export type Effects = readonly [
   proposer: number,
   tag: number,
@@ -24,7 +24,7 @@ export type Change = readonly [
   timers: Actor['timers'] | null,
   migrations: number,
   traffic: Traffic | null,
-  /** Only with a patch, and from `newestEffectsVersion` on. The removal of an actor drops its collections by itself. */
+  /** Only with a patch, and from `pagedActorsVersion` on. The removal of an actor drops its collections by itself. */
   collections?: CollectionChanges,
 ];
 

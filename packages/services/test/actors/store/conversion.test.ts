@@ -3,6 +3,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { Conversion } from '../../../../consensus/src/replication/state/pages/conversion.ts';
 import { limitDisk } from '../../../../simulation/test/sql/site.ts';
+import { asOf } from '../releases.ts';
 import { Site, tally } from './site.ts';
 
 const three = ['a', 'b', 'c'];
@@ -11,7 +12,7 @@ const etcd = { storage: { etcd: { endpoints: ['http://localhost:2379'], prefix: 
 afterEach(() => void vi.restoreAllMocks());
 
 function onHeap(site: Site): Site {
-  site.definition = tally.previous;
+  site.definition = asOf('0.3.0', tally);
   return site;
 }
 

@@ -2,6 +2,7 @@
 /** Actors on a disk that loses power, fills up or is damaged. */
 import { expect, test } from 'vitest';
 import { limitDisk } from '../../../../simulation/test/sql/site.ts';
+import { asOf } from '../releases.ts';
 import { patient, Site, tally } from './site.ts';
 
 const three = ['a', 'b', 'c'];
@@ -55,7 +56,7 @@ test('a power cut at any write of a conversion loses nothing', async () => {
   let write = 0;
   for (let hasStruck = true; hasStruck; ) {
     const site = new Site(++write);
-    site.definition = tally.previous;
+    site.definition = asOf('0.3.0', tally);
     await site.play(async () => {
       await site.write(4, { bytes: 3_000 });
       await site.stop();

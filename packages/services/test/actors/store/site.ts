@@ -28,7 +28,7 @@ export class Site {
   readonly world: World;
   readonly members: string[];
   readonly events: string[] = [];
-  /** The module of the processes that start from now on. The previous version is that of 0.3.0, on the heap. */
+  /** The module of the processes that start from now on. */
   definition: unknown = tally;
   readonly #options: ClusterOptions;
   readonly #acknowledged = new Map<number, string>();
