@@ -23,9 +23,14 @@ export function invalid(what: string, value: unknown, allowed: string, problem?:
 }
 
 /** @param bytesMin 0 for a prefix @throws CodedError ERR_OPTION_INVALID */
-export function checkName(what: string, name: unknown, bytesMin = 1): asserts name is string {
-  if (typeof name !== 'string' || name.length < bytesMin || !fitsIn(name, nameBytesMax))
-    throw invalid(what, name, `a string of ${bytesMin} to ${nameBytesMax} bytes of UTF-8`);
+export function checkName(
+  what: string,
+  name: unknown,
+  bytesMin = 1,
+  bytesMax = nameBytesMax,
+): asserts name is string {
+  if (typeof name !== 'string' || name.length < bytesMin || !fitsIn(name, bytesMax))
+    throw invalid(what, name, `a string of ${bytesMin} to ${bytesMax} bytes of UTF-8`);
   if (name.charCodeAt(0) === 0xfeff || encodableText(name) !== name)
     throw invalid(what, name, 'well-formed text that does not begin with a byte order mark');
 }

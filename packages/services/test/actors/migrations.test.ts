@@ -1,5 +1,4 @@
 /** A migration has one result, and code that is too old leaves an actor to newer code. */
-import type { StateMachineDefinition } from '@quorate/consensus';
 import { builtInKey, wallTimeKey } from '@quorate/consensus/internal';
 import { systemClock } from '@quorate/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';

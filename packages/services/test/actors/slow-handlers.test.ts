@@ -326,3 +326,18 @@ test.for([
     expect(process.handlerStarts).toBe(count);
   },
 );
+
+test.each([
+  ['one node', oneNode],
+  ['etcd', ['a', 'b'].map((name) => [name, ways.etcd[0]?.[1]]) as Way],
+])('on %s, the repetitions of a slow call with an idempotency key count once', (_, way) =>
+  play(way, async ({ apps, at, runs, world }) => {
+    const results = await times(6, async (number) => {
+      await world.sleep(100 * number);
+      return apps[number % apps.length]?.workers.at('a', { ...patient, idempotencyKey: 'k' }).work(300);
+    });
+    expect(results).toEqual(Array(6).fill(1));
+    expect(await at('a').look()).toEqual([300]);
+    expect(runs.length).toBeLessThanOrEqual(apps.length);
+  }),
+);

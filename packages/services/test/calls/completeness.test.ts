@@ -44,6 +44,6 @@ test('every public async method has a row, or a reason why it has none', () => {
 });
 
 test('every row and every reason names a public async method', () => {
-  expect([...rows].filter((name) => !methods.has(name))).toEqual([]);
+  expect([...rows].filter((name) => !methods.has(name.replace(/ with .*/, '')))).toEqual([]);
   expect(excused.filter((name) => ![...methods].some((method) => covers(name, method)))).toEqual([]);
 });

@@ -479,6 +479,14 @@ const actorRows: Record<string, Row> = {
     call: ({ boxes, id, value, options }) => boxes.at(id, options()).keep(value),
     effect: async ({ boxes, id }) => (await boxes.get(id))?.value,
   },
+  'DurableActors.at with idempotencyKey': {
+    call: ({ boxes, id, value, options }) => boxes.at(id, options({ idempotencyKey: id })).keep(value),
+    effect: async ({ boxes, id }) => {
+      const kept = (await boxes.get(id))?.value;
+      const another = () => boxes.at(id, { idempotencyKey: id }).keep({ id, items: [] });
+      return kept && ((await failsWith('ERR_CONFLICT', another())) ? kept : 'no key');
+    },
+  },
   'DurableActors.get': {
     given: fillBox,
     call: async ({ boxes, id, options }) => (await boxes.get(id, options()))?.value,

@@ -5,6 +5,7 @@ import { type Message, runAgain } from '../message.ts';
 import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
 import type { Defaults } from '../replicated/defaults.ts';
 import {
+  type AddedKey,
   type Change,
   holdingTag,
   type Traffic,
@@ -17,6 +18,7 @@ import { rowOf } from '../replicated/message-queue.ts';
 import { patchOf } from '../replicated/patch.ts';
 import { addLoads, requireRoomForMessages } from '../replicated/send-limits.ts';
 import type { Outcome } from '../replicated/turn.ts';
+import { nameOfKey } from '../store/idempotency-keys.ts';
 import {
   bytesOfActor,
   bytesOfOutput,
@@ -55,6 +57,7 @@ export interface DraftActor {
   actor: Actor | undefined;
   migrations: number;
   traffic: Traffic | null;
+  addedKeys: AddedKey[] | undefined;
   /** What this entry does to its collections. */
   ownWrites: Writes | undefined;
   /** The writes that may not have been applied, newest first. The first is `ownWrites`, if there are any. */
@@ -70,6 +73,8 @@ export interface DraftActor {
   hasDiverged: boolean;
 }
 
+/** An idempotency key has an answer and a deadline. */
+const rowsPerKey = 2;
 const noWrites: readonly Writes[] = [];
 
 export class Draft {
@@ -87,7 +92,7 @@ export class Draft {
 
   constructor(parts: DraftParts) {
     this.#parts = parts;
-    this.#output = { tag: parts.tag, jobs: 0, takesMessages: false, messages: new Map() };
+    this.#output = { tag: parts.tag, jobs: 0, takesMessages: false, messages: new Map(), keys: undefined };
   }
 
   get isFull(): boolean {
@@ -138,6 +143,7 @@ export class Draft {
       actor: base,
       migrations,
       traffic: null,
+      addedKeys: undefined,
       ownWrites: undefined,
       writes: base === undefined ? this.#writesOfAbsent() : (expected?.writes ?? noWrites),
       rootTag: expected?.rootTag ?? tagOf(base),
@@ -196,6 +202,25 @@ export class Draft {
     if (messages.length > 0) this.#send(drafted, messages);
   }
 
+  /** Whether this entry, or one in flight, runs a call with this idempotency key. */
+  isClaimed(id: string, key: string): boolean {
+    const name = nameOfKey(id, key);
+    return [this.#output, ...this.#parts.inFlight.outputs].some(({ keys }) => keys?.has(name));
+  }
+
+  claim(id: string, key: string): void {
+    this.#output.keys = (this.#output.keys ?? new Set<string>()).add(nameOfKey(id, key));
+  }
+
+  /** It follows `commit`, which has counted the result. */
+  addKey(drafted: DraftActor, added: AddedKey): void {
+    this.claim(drafted.id, added[0]);
+    drafted.addedKeys ??= [];
+    drafted.addedKeys.push(added);
+    this.bytes += framingBytes + bytesOf(added[0]) + bytesOf(added[1]);
+    this.#changedRows += rowsPerKey;
+  }
+
   /** Changes the times of timers, and leaves the state as it is, even if it has not been migrated. */
   reschedule(drafted: DraftActor, actor: Actor): void {
     this.use(drafted);
@@ -227,7 +252,10 @@ export class Draft {
   /** Later drafts build on this one from now on. */
   finish(): Change[] {
     this.#parts.inFlight.outputs.push(this.#output);
-    const changes = this.#used.map((drafted) => this.#finishActor(drafted));
+    const changes = this.#used.map((drafted) => {
+      const change = this.#finishActor(drafted);
+      return drafted.addedKeys === undefined ? change : withKeys(change, drafted.addedKeys);
+    });
     for (const id of this.#held) changes.push([id, holdingTag, 'same', null, 0, null]);
     return changes;
   }
@@ -300,6 +328,13 @@ export class Draft {
     drafted.traffic ??= [[], [], [], []];
     return drafted.traffic;
   }
+}
+
+function withKeys(
+  [id, baseTag, state, timers, migrations, traffic, writes]: Change,
+  keys: readonly AddedKey[],
+): Change {
+  return [id, baseTag, state, timers, migrations, traffic, writes, keys];
 }
 
 function isUnchanged({ base, actor, migrations, ownWrites }: DraftActor): boolean {

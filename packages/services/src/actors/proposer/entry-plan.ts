@@ -1,9 +1,16 @@
 /** Chooses the tasks of an entry for the handler thread. Those whose actor is in a slow turn have to wait. */
 import type { Proposing } from '@quorate/consensus/internal';
 import { encodeWithin } from '@quorate/core';
-import { sizeOf } from '../../value.ts';
+import { bytesOf, sizeOf } from '../../value.ts';
 import { describeHandler } from '../handlers.ts';
-import { type CallCommand, codeTooOld, type Message } from '../message.ts';
+import {
+  type AnyCall,
+  actorCommandKind,
+  codeTooOld,
+  type KeyedCall,
+  keysAwaitUpgrade,
+  type Message,
+} from '../message.ts';
 import { type Actor, wakeTimeOf } from '../replicated/actor-table.ts';
 import { laneOf } from '../replicated/inbox.ts';
 import { type MessageInput, pushActor, type TurnRequest, taskKind, taskLimits } from '../thread/exchange.ts';
@@ -16,6 +23,7 @@ import { runOf, type Task } from './turn-exchange.ts';
 /** A postponed call comes back after a quarter of the time that the slow turn has taken so far, but no sooner. */
 export const retryMsMin = 20;
 const threadRetryMs = 100;
+const upgradeRetryMs = 250;
 /** An entry ends at its first slow turn, so more timers and messages that may be slow would only crowd out others. */
 const suspectsMax = 128;
 /** The part of an entry's free bytes that the messages of one actor may take. */
@@ -67,16 +75,39 @@ export class EntryPlan {
     return this.#parts.slow.withEndedMessage;
   }
 
-  addCall(at: number, call: CallCommand): void {
+  addCall(at: number, call: AnyCall): void {
     // An invalid id fails in the thread, but its error needs a change to refer to.
     const id = typeof call[1] === 'string' && call[1].length <= 1_024 ? call[1] : '';
     const task = { id, number: at, call, message: undefined };
     const drafted = this.draft.peek(id);
-    if (drafted.mustWait) this.draft.use(drafted);
-    else if (drafted.obstacle !== undefined) {
+    if (drafted.mustWait) return void this.draft.use(drafted);
+    const isKeyed = call[0] === actorCommandKind.keyedCall;
+    if (isKeyed && !this.#isFirstWithKey(task, call, drafted)) return;
+    if (drafted.obstacle !== undefined) {
       this.#leave(drafted.obstacle, id);
       this.#turns.failCall(task, drafted, [drafted.obstacle, codeTooOld, null]);
-    } else if (this.#mayRun(task, drafted)) this.#add(task, drafted, taskKind.call, call[2], call[3]);
+    } else if (this.#mayRun(task, drafted)) {
+      if (isKeyed) this.draft.claim(id, call[5]);
+      this.#add(task, drafted, taskKind.call, call[2], call[3]);
+    }
+  }
+
+  /** If not, the call gets the stored answer, or its caller repeats it. */
+  #isFirstWithKey(task: Task, call: KeyedCall, drafted: DraftActor): boolean {
+    const { id, number } = task;
+    const keys = this.#parts.keys();
+    if (keys === undefined) {
+      this.#turns.postpone(task, keysAwaitUpgrade, { retryMs: upgradeRetryMs, awaitsUpgrade: true });
+      return false;
+    }
+    const answer = keys.get(id, call[5]);
+    // The entry that has claimed the key may be lost. That is known by the time the caller hears of this one.
+    if (answer === undefined) return !this.draft.isClaimed(id, call[5]);
+    // The result is not logged again, but the results of a batch are bounded by the size of its draft.
+    this.draft.bytes += bytesOf(answer.result);
+    // A change of the actor passes this proposer's turn on (see `Contention`), which a slow handler still needs.
+    this.#turns.logKeyed(number, id, call, this.#parts.slow.occupies(id) ? this.draft.peek('') : drafted);
+    return false;
   }
 
   addTimers(id: string): void {

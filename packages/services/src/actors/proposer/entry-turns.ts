@@ -6,8 +6,9 @@ import { bytesOf, fromStored } from '../../value.ts';
 import { describeHandler } from '../handlers.ts';
 import {
   actorCommandKind,
-  type CallCommand,
   errorLengthMax,
+  isCall,
+  type KeyedCall,
   type Message,
   messageKind,
   overloaded,
@@ -17,10 +18,11 @@ import {
   timersBehind,
 } from '../message.ts';
 import type { Actor } from '../replicated/actor-table.ts';
-import type { Failure, LoggedCall } from '../replicated/effects.ts';
+import type { Failure, LoggedCall, LoggedKeyedCall } from '../replicated/effects.ts';
 import { errorBody, repliesTo } from '../replicated/message-queue.ts';
 import type { Outcome } from '../replicated/turn.ts';
 import { addsData, removesData, retryOf, timerFailure } from '../replicated/turn-runner.ts';
+import type { IdempotencyKeys } from '../store/idempotency-keys.ts';
 import type { Run } from '../thread/ban-list.ts';
 import { failureOf, outcomeOf, type Step, stepKind, type Thrown, type Warning } from '../thread/exchange.ts';
 import type { ActorCode } from '../thread/task-runner.ts';
@@ -32,6 +34,8 @@ import { runOf, type Task } from './turn-exchange.ts';
 
 export interface EntryParts extends ActorCode {
   readonly keepsDictionaries: boolean;
+  /** Those that have been applied. Undefined before `keyedActorsVersion`. */
+  readonly keys: () => IdempotencyKeys | undefined;
   readonly wall: WallTime;
   readonly bans: Bans;
   readonly slow: SlowTurns;
@@ -42,11 +46,6 @@ export interface EntryParts extends ActorCode {
 const notRun: LoggedCall = [actorCommandKind.call];
 /** Bounds the framing of a `LoggedCall`. */
 const callBytes = 16;
-
-/** A client can send any value, and this has to agree with `apply` on what is a call. */
-export function isCall(command: unknown): command is CallCommand {
-  return (command as CallCommand | null)?.[0] === actorCommandKind.call;
-}
 
 export class EntryTurns {
   readonly draft: Draft;
@@ -86,14 +85,40 @@ export class EntryTurns {
     }
   }
 
-  failCall({ number }: Task, drafted: DraftActor, failure: Failure): void {
+  failCall({ number, id, call }: Task, drafted: DraftActor, failure: Failure): void {
+    this.#logFailure(number, drafted, failure);
+    // Another proposer may have stored the key meanwhile, and then its answer takes precedence.
+    if (call?.[0] === actorCommandKind.keyedCall) this.logKeyed(number, id, call, drafted, failure);
+  }
+
+  /** The replicas answer the call from their rows, if the change of `drafted` counts. */
+  logKeyed(
+    number: number,
+    id: string,
+    { 5: key, 6: fingerprint }: KeyedCall,
+    drafted: DraftActor,
+    failure: Failure | null = null,
+  ): void {
+    this.draft.bytes += callBytes + bytesOf(id) + bytesOf(key) + bytesOf(fingerprint);
+    const change = this.draft.use(drafted);
+    this.logged[number] = [
+      actorCommandKind.loggedKeyedCall,
+      change,
+      failure,
+      id,
+      key,
+      fingerprint,
+    ] satisfies LoggedKeyedCall;
+  }
+
+  #logFailure(number: number, drafted: DraftActor, failure: Failure): void {
     this.draft.bytes += callBytes + bytesOf(failure[0]) + bytesOf(failure[1]) + bytesOf(failure[2]);
     this.logged[number] = [actorCommandKind.call, this.draft.use(drafted), failure];
   }
 
   /** It refers to the change of the empty id, which no actor has, so it counts whatever happens to the call's actor. */
-  postpone(task: Task, reason: string, postponement: Postponement): void {
-    this.failCall(task, this.draft.peek(''), [reason, timersBehind, encodeValue(postponement)]);
+  postpone({ number }: Task, reason: string, postponement: Postponement): void {
+    this.#logFailure(number, this.draft.peek(''), [reason, timersBehind, encodeValue(postponement)]);
   }
 
   postponeSlowCall(task: Task, run: Run, postponement: Postponement): void {
@@ -121,7 +146,7 @@ export class EntryTurns {
     else this.#commitMessage(task.number, task.message, drafted, outcome);
   }
 
-  #commitCall({ number }: Task, drafted: DraftActor, outcome: Outcome): void {
+  #commitCall({ number, id, call }: Task, drafted: DraftActor, outcome: Outcome): void {
     const { draft, adding } = this;
     // A call answers for the timers that run before it, unless it may be the one that stops them or makes room.
     if (adding !== undefined)
@@ -129,6 +154,11 @@ export class EntryTurns {
         addsData(drafted.actor, outcome) || (adding[number] === true && !removesData(drafted.actor, outcome));
     draft.requireRoomFor(outcome, 1);
     draft.commit(drafted, outcome);
+    if (call?.[0] === actorCommandKind.keyedCall) {
+      if (adding !== undefined) adding[number] = true;
+      draft.addKey(drafted, [call[5], call[6], outcome.result, this.#parts.handlers.idempotencyTtlMs]);
+      return this.logKeyed(number, id, call, drafted);
+    }
     draft.bytes += callBytes;
     this.logged[number] = [actorCommandKind.call, drafted.index, outcome.result];
   }

@@ -27,6 +27,8 @@ export interface Output {
   takesMessages: boolean;
   /** By the name of the receiving definition. */
   readonly messages: Map<string, Load>;
+  /** The idempotency keys of the calls that it has run, by `nameOfKey`. */
+  keys: Set<string> | undefined;
 }
 
 export class InFlight {

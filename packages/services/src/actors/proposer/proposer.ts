@@ -9,6 +9,7 @@ import { typedLimits } from '@quorate/core/internal';
 import { WallTime } from '../../state/wall-time.ts';
 import { bytesOf } from '../../value.ts';
 import { describeHandler } from '../handlers.ts';
+import { isCall } from '../message.ts';
 import { migrationsOf } from '../replicated/actor-table.ts';
 import type { DefaultRow } from '../replicated/defaults.ts';
 import type { EffectSource } from '../replicated/effect-machine.ts';
@@ -23,7 +24,7 @@ import { Contention } from './contention.ts';
 import { Draft } from './draft.ts';
 import { addMessages, DueWork } from './due-work.ts';
 import { EntryPlan, retryMsMin } from './entry-plan.ts';
-import { type EntryParts, EntryTurns, isCall } from './entry-turns.ts';
+import { type EntryParts, EntryTurns } from './entry-turns.ts';
 import { InFlight } from './in-flight.ts';
 import { SlowTurns } from './slow-turns.ts';
 import { type ExchangeParts, type Task, TurnExchange } from './turn-exchange.ts';
@@ -65,12 +66,14 @@ export class Proposer implements EffectSource {
   constructor(
     code: Pick<EntryParts, 'handlers' | 'migrations' | 'initialState' | 'keepsDictionaries'>,
     state: () => GroupState,
+    keys: EntryParts['keys'],
   ) {
     // Defaults are recorded from the same version on as dictionaries.
     this.mayLackDefaults = code.keepsDictionaries;
     this.#state = state;
     this.#parts = {
       ...code,
+      keys,
       wall: new WallTime(),
       bans: new Bans(),
       slow: new SlowTurns(),

@@ -4,7 +4,7 @@
  */
 import type { HandlerThreads } from '@quorate/consensus/internal';
 import { encodeWithin } from '@quorate/core';
-import type { CallCommand } from '../message.ts';
+import type { AnyCall } from '../message.ts';
 import type { Actor } from '../replicated/actor-table.ts';
 import { tagOf } from '../replicated/effects.ts';
 import { laneOf } from '../replicated/inbox.ts';
@@ -70,6 +70,10 @@ export class SlowTurns {
     if (actors.size >= knownActorsMax) actors.clear();
     this.#suspects.set(handlerOf(run), { quickRuns: 0, actors: actors.add(run.id) });
     this.#quickActorsOf(run)?.delete(run.id);
+  }
+
+  occupies(id: string): boolean {
+    return this.#byActor.has(id);
   }
 
   /** The turn that occupies an actor. One that has ended and cannot count any more is dropped. */
@@ -170,12 +174,7 @@ export function isRepetition(
   return task.call[4] === turn.began.tag || isSameOldCall(turn, task.call, actor, entry);
 }
 
-function isSameOldCall(
-  turn: SlowTurn,
-  call: CallCommand,
-  actor: Actor | undefined,
-  entry: EntryFacts,
-): boolean {
+function isSameOldCall(turn: SlowTurn, call: AnyCall, actor: Actor | undefined, entry: EntryFacts): boolean {
   const { encodedCall, began, exchange } = turn;
   if (encodedCall === undefined || entry.session !== began.session) return false;
   const ofTimers = exchange.lateSteps.filter(({ kind }) => kind === stepKind.timerRan);

@@ -1,6 +1,6 @@
 /** The tasks of one entry while they run in a handler thread. */
 import { type Exchange, noTask } from '@quorate/consensus/internal';
-import { type CallCommand, type Message, messageKind } from '../message.ts';
+import { type AnyCall, type Message, messageKind } from '../message.ts';
 import type { Run } from '../thread/ban-list.ts';
 import { readSteps, type Step, type TurnRequest } from '../thread/exchange.ts';
 
@@ -9,7 +9,7 @@ export interface Task {
   readonly id: string;
   /** The index of the call in its batch, or the number of the message. */
   readonly number: number;
-  readonly call: CallCommand | undefined;
+  readonly call: AnyCall | undefined;
   readonly message: Message | undefined;
 }
 

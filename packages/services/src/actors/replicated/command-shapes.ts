@@ -1,13 +1,21 @@
 /** The fields of the commands of durable actors that `apply` trusts. It checks the other commands itself. */
-import { anything, integer, text } from '@quorate/core';
+import { anything, integer, schemaViolation, text } from '@quorate/core';
 import { each, row, type Shape } from '@quorate/core/internal';
+import { fitsIn } from '../../limits.ts';
 import { actorCommandKind as kind } from '../message.ts';
+import { idempotencyKeyBytesMax } from '../store/idempotency-keys.ts';
 
 const name = text(Number.MAX_SAFE_INTEGER);
 const whole = integer();
 
+const key: Shape = (value, path) => {
+  if (typeof value !== 'string' || value === '' || !fitsIn(value, idempotencyKeyBytesMax))
+    throw schemaViolation(path, `a string of 1 to ${idempotencyKeyBytesMax} bytes`, value);
+};
+
 const shapes = new Map<unknown, Shape>([
   [kind.call, row([whole, name, name, each(anything)])],
+  [kind.keyedCall, row([whole, name, name, each(anything), whole, key, text(64)])],
   [kind.dropRelayed, row([whole, whole])],
 ]);
 

@@ -8,17 +8,28 @@ import type { Handlers } from '../handlers.ts';
 import {
   type ActorCommand,
   errorLengthMax,
+  isCall,
+  keyedActorsVersion,
   actorCommandKind as kind,
   type Load,
   type MailCommand,
   pagedActorsVersion,
   runAgain,
 } from '../message.ts';
+import type { IdempotencyKeys } from '../store/idempotency-keys.ts';
 import { inPages } from '../store/paged-machine.ts';
 import { noTimers } from './actor-table.ts';
 import { moverOf } from './command-shapes.ts';
-import { type Change, decodeEffects, type Effects, type LoggedCall, tagOf } from './effects.ts';
+import {
+  type Change,
+  decodeEffects,
+  type Effects,
+  type LoggedCall,
+  type LoggedKeyedCall,
+  tagOf,
+} from './effects.ts';
 import type { GroupState, ObstacleOf } from './group-state.ts';
+import { addsExistingKey, firstResultOf } from './key-rules.ts';
 import { type ActorMachine, createMachine } from './machine.ts';
 import { neverAnswered } from './mail.ts';
 import { holdsSchema, noLoad, numberedRowsSchema, replyBodySchema } from './message-queue.ts';
@@ -42,20 +53,25 @@ export interface EffectSource extends Pick<EffectUser, 'prepare'> {
   mustWait(id: string): boolean;
 }
 
+type Command = ActorCommand | MailCommand | LoggedKeyedCall;
+
 const numberSchema = integer();
 const errorSchema = text(2 * errorLengthMax);
 
 export function createEffectMachine(
   handlers: Handlers,
   initialState: PackedState,
-  createSource: (state: () => GroupState) => EffectSource,
+  createSource: (state: () => GroupState, keys: () => IdempotencyKeys | undefined) => EffectSource,
   firstVersion: number,
-): ActorMachine<ActorCommand | MailCommand, WallTimeUser> {
+): ActorMachine<Command, WallTimeUser> {
   const isPaged = firstVersion >= pagedActorsVersion;
   // Time, queries and snapshots are the same as with a version.
   const base = createMachine(handlers, initialState);
   const scheduler = base[wallTimeKey];
-  const source = createSource(() => scheduler.state);
+  let version = firstVersion;
+  /** Undefined while a replica may run a release without them. */
+  const keys = () => (version >= keyedActorsVersion ? scheduler.state.keys : undefined);
+  const source = createSource(() => scheduler.state, keys);
   /** Which changes of the current entry have counted. */
   let stored: readonly boolean[] = [];
 
@@ -64,11 +80,13 @@ export function createEffectMachine(
     store(bytes, context, isWake) {
       stored = [];
       if (isWake) scheduler.state.collections?.sweep();
+      const agreedMs = scheduler.isTimeAgreed ? scheduler.state.wall.nowMs : undefined;
+      if (isWake && agreedMs !== undefined) keys()?.sweep(agreedMs);
       if (bytes === undefined) return;
       const decoded = decodeEffects(bytes);
       const { 1: tag, 2: changes, 3: defaults } = decoded;
       if (defaults !== undefined) for (const row of defaults) scheduler.state.defaults.add(row);
-      stored = changes.map((change) => storeChange(scheduler.state, change, tag, context));
+      stored = changes.map((change) => storeChange(scheduler.state, change, tag, agreedMs, context));
       source.noteApplied(decoded, stored, isWake, context);
     },
   };
@@ -78,28 +96,45 @@ export function createEffectMachine(
     return { count: numberSchema(given.count, 'count'), bytes: numberSchema(given.bytes, 'bytes') };
   }
 
-  function outcomeOf({ 1: change = -1, 2: outcome }: LoggedCall): StoredValue {
+  function outcomeOf({ 1: change = -1, 2: outcome }: LoggedCall | LoggedKeyedCall): StoredValue {
     if (stored[change] !== true) throw runAgain;
     if (Array.isArray(outcome))
       throw { message: outcome[0], code: outcome[1], details: fromStored(outcome[2]) };
     return outcome as StoredValue;
   }
 
-  const machine: ActorMachine<ActorCommand | MailCommand, WallTimeUser> = {
+  function keyedOutcomeOf(known: IdempotencyKeys, call: LoggedKeyedCall): StoredValue {
+    const result = stored[call[1]] === true ? firstResultOf(known, call) : undefined;
+    if (result !== undefined) return result;
+    // Its change has not counted, or the key has expired since the proposer saw it.
+    if (call[2] === null) throw runAgain;
+    return outcomeOf(call);
+  }
+
+  function wakeAtMs(): number {
+    const { collections, keys, mail, wall } = scheduler.state;
+    if (collections?.hasGarbage || (source.mayLackDefaults && source.needsWake())) return 0;
+    const keysAtMs = keys?.dueAtMs ?? Number.POSITIVE_INFINITY;
+    if (scheduler.isTimeAgreed && keysAtMs <= wall.nowMs) return 0;
+    return Math.min(scheduler.wakeAtMs(), mail.inbox.wakeAtMs, keysAtMs);
+  }
+
+  function raiseTo(later: number): void {
+    version = later;
+  }
+
+  const machine: ActorMachine<Command, WallTimeUser> = {
     ...base,
     [builtInKey]: {
       ...base[builtInKey],
       effects,
       problem: () => source.problem ?? scheduler.state.problem,
-      ...(isPaged && { raiseTo: () => undefined }),
+      ...(isPaged && { raiseTo }),
     },
     [wallTimeKey]: {
       // The timers of a wake have already run on its proposer.
       advance: (stamp, context) => scheduler.advance(stamp, context, false),
-      wakeAtMs: () =>
-        scheduler.state.collections?.hasGarbage || (source.mayLackDefaults && source.needsWake())
-          ? 0
-          : Math.min(scheduler.wakeAtMs(), scheduler.state.mail.inbox.wakeAtMs),
+      wakeAtMs,
       needsDate: (command) => scheduler.needsDate(command),
       isSetBackBy: (ms) => scheduler.isSetBackBy(ms),
       takeValidUntilMs: () => scheduler.takeValidUntilMs(),
@@ -109,6 +144,11 @@ export function createEffectMachine(
       switch (command[0]) {
         case kind.call:
           return outcomeOf(command as unknown as LoggedCall);
+        case kind.loggedKeyedCall: {
+          const known = keys();
+          // Earlier versions reject it, as release 0.4.0 does.
+          return known ? keyedOutcomeOf(known, command) : base.apply(command as never, context);
+        }
         case kind.identify:
           return mail.identify(nameSchema(command[1], 'name'), nameSchema(command[2], 'origin'));
         case kind.accept:
@@ -146,9 +186,10 @@ export function createEffectMachine(
       }
     },
     // Any call may add data. `Proposing.admits` learns which ones do.
-    addsData: (command) => command[0] === kind.call,
+    addsData: isCall,
     query(query) {
       if (query[0] === 'targets' && query[2] && isPaged) return neverAnswered();
+      if (query[0] === 'name' && query[1] && keys() !== undefined) return true;
       if (query[0] === 'turn' && source.mustWait(query[1])) return new NotYet(query[1]);
       if (query[0] === 'entries' || (query[0] === 'get' && query[2] === undefined)) source.noteRead(query[1]);
       return scheduler.state.query(query, source.obstacleOf);
@@ -168,12 +209,22 @@ function isCurrent(
   return handled.every((number) => inbox.has(number)) && failed.every(([number]) => inbox.has(number));
 }
 
-/** Stores all of a change, or nothing. */
-function storeChange(group: GroupState, change: Change, tag: number, context: WakeContext): boolean {
+/** Stores all of a change, or nothing. @param agreedMs undefined while the clocks disagree */
+function storeChange(
+  group: GroupState,
+  change: Change,
+  tag: number,
+  agreedMs: number | undefined,
+  context: WakeContext,
+): boolean {
   // A state on the heap would lose the writes to collections.
   if (!isCurrent(group, change) || (change[6] && !group.hasCollections)) return false;
-  const { actors, mail, outbox, wall, collections } = group;
-  const { 0: id, 2: patch, 3: timers, 4: migrations, 5: traffic, 6: writes } = change;
+  const { actors, mail, outbox, wall, collections, keys } = group;
+  const { 0: id, 2: patch, 3: timers, 4: migrations, 5: traffic, 6: writes, 7: added } = change;
+  if (added !== undefined) {
+    if (keys === undefined || addsExistingKey(keys, id, added)) return false;
+    keys.add(id, added, agreedMs);
+  }
   const before = actors.get(id);
   if (patch === 'removed') {
     collections?.dropAll(before?.owned);

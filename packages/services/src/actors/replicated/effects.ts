@@ -25,8 +25,12 @@ export type Change = readonly [
   migrations: number,
   traffic: Traffic | null,
   /** Only with a patch, and from `pagedActorsVersion` on. The removal of an actor drops its collections by itself. */
-  collections?: CollectionChanges,
+  collections?: CollectionChanges | undefined,
+  /** From `keyedActorsVersion` on. The change counts only if the actor has none of these keys. */
+  keys?: readonly AddedKey[],
 ];
+
+export type AddedKey = readonly [key: string, fingerprint: string, result: StoredValue, ttlMs: number];
 
 /** The key is that of `encodeKey`, and the value is packed like a state. Null deletes the entry. */
 export type RowChange = readonly [key: Uint8Array, value: Uint8Array | null];
@@ -54,6 +58,16 @@ export type LoggedCall = readonly [
   (typeof actorCommandKind)['call'],
   change?: number,
   outcome?: StoredValue | Failure,
+];
+
+/** Replaces a call with an idempotency key. If its change counts, it gets the key's stored answer, or else the failure. */
+export type LoggedKeyedCall = readonly [
+  (typeof actorCommandKind)['loggedKeyedCall'],
+  change: number,
+  failure: Failure | null,
+  id: string,
+  key: string,
+  fingerprint: string,
 ];
 
 /** No actor has this tag, so a change that is based on it never counts. See `Contention`. */

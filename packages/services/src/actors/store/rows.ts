@@ -5,10 +5,13 @@
  * a id                    an actor: see `tree-actors.ts`
  * b '0' or '1', u32 slot  id, 0xff, and a later form of that actor or nothing: see `busy-rows.ts`
  * c u64 number, key       a value of a collection: see `collection-keys.ts`
+ * e u64 time, id 0xff key empty: when an idempotency key expires
  * f id                    empty: a timer of the actor has failed
  * g c u64 number          empty: the collection was dropped, and still has rows
  * h                       MessagePack: the tallies of `shelves.ts`, as [name, object] pairs
+ * i id 0xff key           `packFields`: the fingerprint and the result of the call with that idempotency key
  * n u32 id, u64 number    a message (`packFields`), or a retry or job (MessagePack); the id is in the tally `rows of NAME`
+ * u id 0xff key           u64: how long an idempotency key is to be kept, once the clocks agree
  * w u64 time, id          empty: the next run of a timer
  * ```
  */
@@ -22,11 +25,14 @@ export const area = {
   actor: 'a',
   busy: 'b',
   collection: 'c',
+  keyExpiry: 'e',
   failedTimer: 'f',
   garbage: 'g',
   head: 'h',
+  keyAnswer: 'i',
   keyed: 'k',
   numbered: 'n',
+  undatedKey: 'u',
   wake: 'w',
   wakeAside: 'x',
 } as const;

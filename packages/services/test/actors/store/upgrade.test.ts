@@ -62,7 +62,7 @@ test('a member that has missed the upgrade from 0.4.0 catches up by a snapshot',
       migrate.mockRestore();
       const isHere = (name: string) =>
         [...(site.process(name)?.nodes.values() ?? [])].some((node) =>
-          [...node.states.values()].includes(this),
+          [...node.states.values()].includes(this as never),
         );
       [up, down] = [site.members.find(isHere), site.members.find((name) => !isHere(name))] as [
         string,

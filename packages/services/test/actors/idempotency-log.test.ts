@@ -1,0 +1,148 @@
+/** Idempotency keys on a log whose entries the test delays, loses and reorders. */
+import { builtInKey, checkCommandKey, wallTimeKey } from '@quorate/consensus/internal';
+import { expect, test, vi } from 'vitest';
+import { withKey } from '../../src/actors/keyed-calls.ts';
+import { type ActorCounts, keyReused, runAgain } from '../../src/actors/message.ts';
+import { checkoutOf, ttlMs } from './checkout.ts';
+import { call, Log, type Machine } from './log.ts';
+import { asOf } from './releases.ts';
+
+const checkout = checkoutOf();
+const keyed = (key: string, method: string, ...args: unknown[]) =>
+  withKey(call('a', method, ...args), key, false);
+const machineOf = (log: Log) => log.machines[0] as Machine;
+const wakeAtMs = (log: Log) => machineOf(log)[wallTimeKey].wakeAtMs();
+const names = (count: number, prefix = '') => Array.from({ length: count }, (_, at) => `${prefix}${at}`);
+const kept = (log: Log, keys: string[]) =>
+  keys.filter((key) => machineOf(log)[builtInKey].state().keys?.has('a', key)).length;
+
+function addAll(log: Log, keys: string[]): void {
+  log.run(...keys.map((key) => keyed(key, 'add')));
+}
+
+test.each([
+  ['only enqueues', 'charge', [call('a', 'add')], { waitingJobs: 1 }],
+  ['leaves its actor absent', 'cancel', [], { waitingMessages: 1 }],
+])('a call that %s counts once, although two proposers run it', (_, method, before, counts) => {
+  const log = new Log([checkout, checkout]);
+  log.run(...before);
+  const entries = [0, 1].map((proposer) => log.prepare(proposer, keyed('k', method)));
+  expect(entries.flatMap((entry) => log.apply(entry))).toEqual([null, runAgain]);
+  expect(log.apply(log.prepare(1, keyed('k', method)))).toEqual([null]);
+  expect(log.ask<ActorCounts>('counts')).toMatchObject(counts);
+  // The repetition has used up the turn that its proposer had got.
+  expect(log.ask('turn', 'a')).toBeNull();
+});
+
+test('the first result takes precedence over the error of a proposer that has not seen the key', () => {
+  const log = new Log([checkout, checkout]);
+  const lagging = log.prepare(1, keyed('k', 'checkout'));
+  log.run(call('a', 'add'));
+  const first = log.run(keyed('k', 'checkout'));
+  expect(first).toEqual([expect.any(Uint8Array)]);
+  expect(log.apply(lagging)).toEqual(first);
+});
+
+test('a repetition in the same entry, or behind one in flight, runs nothing', () => {
+  const onRun = vi.fn();
+  const log = new Log([checkoutOf(onRun)]);
+  const entries = [log.prepare(0, keyed('k', 'add'), keyed('k', 'add')), log.prepare(0, keyed('k', 'add'))];
+  expect(entries.flatMap((entry) => log.apply(entry))).toEqual([1, runAgain, runAgain]);
+  expect(log.run(keyed('k', 'add'), keyed('k', 'add', 1), keyed('k', 'charge'))).toMatchObject([
+    1,
+    { code: keyReused },
+    { code: keyReused },
+  ]);
+  expect(onRun).toHaveBeenCalledOnce();
+});
+
+test('an entry that is lost gives neither a result nor a conflict', () => {
+  const log = new Log([checkout]);
+  log.prepare(0, keyed('k', 'charge'));
+  expect(log.run(keyed('k', 'charge'), keyed('k', 'add'))).toEqual([runAgain, runAgain]);
+  expect(log.run(keyed('k', 'add'))).toEqual([1]);
+});
+
+test('keys expire at their deadline, in bounded steps', () => {
+  const log = new Log([checkout]);
+  addAll(log, names(600));
+  expect(wakeAtMs(log)).toBe(log.stamp.ms + ttlMs);
+  log.stamp.ms += ttlMs - 1;
+  const steps = [0, 1, 0, 0].map((ms) => {
+    log.stamp.ms += ms;
+    log.run();
+    return kept(log, names(600));
+  });
+  expect(steps).toEqual([600, 344, 88, 0]);
+  expect(wakeAtMs(log)).toBe(Number.POSITIVE_INFINITY);
+  expect(log.run(keyed('0', 'add'))).toEqual([601]);
+});
+
+test('new keys delete as many expired ones, even without a wake', () => {
+  const log = new Log([checkout]);
+  addAll(log, names(10));
+  log.stamp.ms += ttlMs;
+  addAll(log, names(7, 'new'));
+  expect(kept(log, names(10))).toBe(3);
+});
+
+test('a repetition whose key expires on the way runs again', () => {
+  const log = new Log([checkout]);
+  addAll(log, ['k']);
+  const late = log.prepare(0, keyed('k', 'add'));
+  log.stamp.ms += ttlMs;
+  log.run();
+  expect(log.apply(late)).toEqual([runAgain]);
+});
+
+test('while the clocks disagree a call succeeds, and its key gets a deadline later, also after a snapshot', async () => {
+  const log = new Log([checkout]);
+  const reload = () => machineOf(log).restore(machineOf(log).snapshot?.());
+  log.stamp.isAgreed = false;
+  addAll(log, names(300));
+  log.run();
+  await reload();
+  expect(wakeAtMs(log)).toBe(1);
+  Object.assign(log.stamp, { ms: 10 * ttlMs, isAgreed: true });
+  log.run();
+  log.run();
+  await reload();
+  expect([kept(log, names(300)), wakeAtMs(log)]).toEqual([300, 11 * ttlMs]);
+  log.stamp.ms += ttlMs;
+  log.run();
+  log.run();
+  expect(kept(log, names(300))).toBe(0);
+});
+
+test('the repeated results of one entry are bounded', () => {
+  const log = new Log([checkout]);
+  const large = keyed('k', 'echo', 'x'.repeat(2 ** 20));
+  log.run(large);
+  expect(log.run(...Array(20).fill(large)).filter((result) => result !== runAgain)).toHaveLength(8);
+});
+
+test.each(['0.3.0', '0.4.0'] as const)('the format of %s never runs a call with a key', (release) => {
+  const log = new Log([asOf(release, checkout)]);
+  expect(log.run(keyed('k', 'add'))).toMatchObject([{ details: { awaitsUpgrade: true } }]);
+  // A leader of that release logs the command as it is.
+  const commands = [keyed('k', 'add'), [11, 0, null, 'a', 'k', '']];
+  const rejection = { code: 'ERR_OPTION_INVALID' };
+  expect(log.apply({ commands } as never)).toMatchObject([rejection, rejection]);
+  expect(log.get('a')).toBeUndefined();
+});
+
+test.each(['', 'é'.repeat(129), 7, undefined])('a leader rejects the malformed key %#', (key) => {
+  const check = machineOf(new Log([checkout]))[checkCommandKey];
+  expect(() => check([10, 'a', 'add', [], 0, key, ''])).toThrow('1 to 256 bytes');
+});
+
+test('a fingerprint ignores the order of fields at any depth, and nothing else', () => {
+  const of = (value: unknown) => keyed('k', 'add', value)[6];
+  const nested = (inner: object) => [{ inner }, new Map([[inner, inner]]), new Set([inner])];
+  expect(of(nested({ a: 1, b: 2n }))).toBe(of(nested({ b: 2n, a: 1 })));
+  const different = [1, 2].flatMap((n) => [
+    ...[n, `${n}`, BigInt(n), [n, 3 - n], { n }, new Date(n)],
+    ...[new Set([n]), new Map([['n', n]]), Uint8Array.of(n)],
+  ]);
+  expect(new Set(different.map(of)).size).toBe(different.length);
+});
