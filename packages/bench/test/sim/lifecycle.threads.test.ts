@@ -46,6 +46,11 @@ test.each<[number, RegExp, Plan]>([
     /all instances stop/,
     { way: 'etcd', features: ['bank'], drill: 'crashAnyMember', lastingFault: 'drift' },
   ],
+  [
+    68,
+    /lacks the latest commits.*all instances restart/s,
+    { way: 'postgres', features: ['bank'], drill: 'loseCommits' },
+  ],
 ])('seed %i passes, reaches %s, and repeats its trace', async (seed, step, plan) => {
   const first = await passing(seed, plan);
   expect(first.story).toMatch(step);
@@ -226,6 +231,11 @@ describe('seeds that have found a fault', () => {
       lastingFault: 'deletedDisk',
     };
     await passing(31140160, plan);
+  });
+
+  test('an instance on PostgreSQL accepts data again once it has seen the deletion of another', async () => {
+    const plan: Plan = { way: 'postgres', features: ['bank', 'sqlMachine'], drill: 'fillHeap' };
+    await reaching(13, plan, /the app deletes that data/);
   });
 
   test('a job that finished beside a wrong clock is kept', async () => {

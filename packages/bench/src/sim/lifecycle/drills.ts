@@ -30,6 +30,8 @@ export async function fillHeap(operator: Operator): Promise<void> {
     await app.audit();
     await run.ballast.remove(kv);
   });
+  // The health covers only the heap of its own instance, and the others see the deletion at their next poll.
+  if (site.way === 'postgres') for (const server of site.servers) await operator.awaitHealth(server);
 }
 
 /** With these settings, each of four members has three shards, and a repair would soon give it the fourth. */
