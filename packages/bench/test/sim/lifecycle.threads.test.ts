@@ -49,13 +49,17 @@ test.each<[number, RegExp, Plan]>([
   [
     68,
     /lacks the latest commits.*all instances restart/s,
-    { way: 'postgres', features: ['bank'], drill: 'loseCommits' },
+    { way: 'postgres', features: ['bank', 'keyedCalls'], drill: 'loseCommits' },
   ],
 ])('seed %i passes, reaches %s, and repeats its trace', async (seed, step, plan) => {
   const first = await passing(seed, plan);
   expect(first.story).toMatch(step);
   expect(first.acknowledged).toBeGreaterThan(10);
   expect((await passing(seed, plan)).checksum).toBe(first.checksum);
+});
+
+test('calls with an idempotency key take effect once on machines, also after a restore', async () => {
+  await reaching(10, { way: 'machines', features: ['keyedCalls'] }, /quorate restore/);
 });
 
 describe('seeds that have found a fault', () => {

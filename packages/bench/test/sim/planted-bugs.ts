@@ -220,6 +220,13 @@ export const plantedBugs: readonly PlantedBug[] = [
     red: /transfer-\d+, .* is lost|the payment .* has arrived in place of/,
   },
   {
+    bug: 'the replicas accept an idempotency key twice',
+    removals: [rule('services/src/actors/replicated/key-rules.ts#addsExistingKey', () => () => false)],
+    way: 'postgres',
+    features: ['keyedCalls'],
+    red: /keyedCall-\d+ has (got two different answers|taken effect \d+ times)/,
+  },
+  {
     bug: 'a message whose handler has thrown is dropped',
     removals: [
       method(

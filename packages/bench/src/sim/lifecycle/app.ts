@@ -3,9 +3,10 @@ import { CodedError, hasCode } from '@quorate/core';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import { Bank } from './bank.ts';
+import { Carts, cartsOf } from './carts.ts';
 import { Catalog } from './catalog.ts';
 import type { Write } from './ledger.ts';
-import { ordersOf } from './releases.ts';
+import { ordersOf, taskOf } from './releases.ts';
 import { brokenGuarantee, describeError, NotYet } from './run.ts';
 import { SqlBank } from './sql-bank.ts';
 import { type Services, type WriteKind, writeKinds } from './writes.ts';
@@ -33,21 +34,23 @@ export class App {
     base: Pick<Services, 'run' | 'process' | 'cluster'>,
     { release, migrations, shards, lostAfterMs }: AppSettings,
   ): Promise<App> {
-    const { cluster } = base;
+    const { run, cluster } = base;
     const kv = await Kv.open(cluster, { shards, lostAfterMs });
     const locks = await Locks.open(cluster, { ttlMs });
     const jobs = await Jobs.open(cluster, { concurrency: 1, ttlMs });
-    const orders = await DurableActors.open(cluster, 'orders', ordersOf(release, base.run), {
+    const orders = await DurableActors.open(cluster, 'orders', ordersOf(release, run), {
       jobs,
       version: 1,
     });
-    const bank = base.run.has('bank') ? await Bank.open(base.run, cluster, release) : undefined;
-    const sqlBank = base.run.has('sqlBank') ? await SqlBank.open(base.run, cluster) : undefined;
-    const catalog = base.run.has('catalog') ? await Catalog.open(base.run, cluster, migrations) : undefined;
+    const bank = run.has('bank') ? await Bank.open(run, cluster, release) : undefined;
+    const sqlBank = run.has('sqlBank') ? await SqlBank.open(run, cluster) : undefined;
+    const catalog = run.has('catalog') ? await Catalog.open(run, cluster, migrations) : undefined;
+    const openCarts = () => DurableActors.open(cluster, 'carts', cartsOf(run, taskOf(0)), { jobs });
+    const carts = run.has('keyedCalls') ? new Carts({ ...base, kv, actors: await openCarts() }) : undefined;
     const files = cluster.isOnStore
       ? undefined
       : await Files.open(cluster, { blockBytes: 65_536, smallFileBytes: 1_024, lostAfterMs, ttlMs });
-    return new App({ ...base, kv, locks, jobs, orders, bank, sqlBank, catalog, files }, release);
+    return new App({ ...base, kv, locks, jobs, orders, bank, sqlBank, catalog, carts, files }, release);
   }
 
   private constructor(services: Services, release: number) {
@@ -59,6 +62,7 @@ export class App {
         (kind !== 'transfer' || services.bank !== undefined) &&
         (kind !== 'sqlTransfer' || services.sqlBank !== undefined) &&
         (kind !== 'product' || services.catalog !== undefined) &&
+        (kind !== 'keyedCall' || services.carts !== undefined) &&
         (kind !== 'command' || release > 0),
     );
   }

@@ -13,6 +13,8 @@ export interface Write<Kind extends string = string> {
   result?: unknown;
   /** It was made while the right clocks were no majority, so its lifetime may count from a later one. */
   mayExpireLate?: true;
+  /** Its loss was announced, so a repetition may take effect again. */
+  isGivenUp?: true;
 }
 
 export class Ledger {
@@ -45,6 +47,7 @@ export class Ledger {
   /** Accepts a loss that a command has announced. The write must still be either whole or absent. */
   giveUp(write: Write): void {
     write.acknowledgedMs = undefined;
+    write.isGivenUp = true;
   }
 
   /** Accepts damage that a command has announced. */

@@ -19,6 +19,8 @@ export const featureShares = {
   sqlBank: 0.2,
   /** Some locks are held for longer than their lease, which makes a seed take longer. */
   longLocks: 0.15,
+  /** Several processes repeat calls with idempotency keys. */
+  keyedCalls: 0.4,
 };
 
 export const slowWorkWeights = { none: 5, handlers: 1, statements: 1, commands: 1 };

@@ -213,8 +213,9 @@ const groupsByKind: Record<string, RegExp> = {
   order: /orders|services/,
   transfer: /checking|savings/,
   sqlTransfer: /bank/,
+  keyedCall: /carts|services/,
   product: /catalog/,
-  command: /^(?!quorate-|bank|catalog|orders|checking|savings)/,
+  command: /^(?!quorate-|bank|carts|catalog|orders|checking|savings)/,
 };
 
 /** Two lost disks are the majority of a cluster of three, or of a shard. */

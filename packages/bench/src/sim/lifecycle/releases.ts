@@ -7,6 +7,7 @@ import { defineSqlMachine, type Sql } from '@quorate/consensus/sql';
 import { type DurableActorDefinition, defineDurableActor, defineTask } from '@quorate/services';
 import { simulatedWorkerModules } from '@quorate/services/internal';
 import { accountsOf } from './bank.ts';
+import { cartsOf } from './carts.ts';
 import { productsOf } from './catalog.ts';
 import type { Run } from './run.ts';
 import { reportsOf, slowListOf } from './slow-machines.ts';
@@ -94,6 +95,7 @@ export function modulesOf(release: number, migrations: number, run: Run): Record
     [urlOf('orders').href]: ordersOf(release, run),
     [urlOf('checking').href]: accountsOf(release, run),
     [urlOf('savings').href]: accountsOf(release, run),
+    [urlOf('carts').href]: cartsOf(run, taskOf(0)),
     [urlOf('catalog').href]: productsOf(migrations, run),
     [urlOf('reports').href]: reportsOf(run),
     [urlOf('list').href]: slowListOf(run),
@@ -111,6 +113,7 @@ export function machinesOf(
       checking: urlOf('checking'),
       savings: urlOf('savings'),
       ...(run.has('catalog') && { catalog: urlOf('catalog') }),
+      ...(run.has('keyedCalls') && { carts: urlOf('carts') }),
       ...(run.hasSlowWork && { reports: urlOf('reports'), list: urlOf('list') }),
     },
     ...(release > 0 && { stateMachine: journal }),

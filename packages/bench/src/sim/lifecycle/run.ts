@@ -4,7 +4,7 @@ import { backoffMs } from '@quorate/core/internal';
 import { type Process, World } from '@quorate/simulation/internal';
 import { ExclusionMonitor } from '../../workloads/exclusion-monitor.ts';
 import { Ballast } from './ballast.ts';
-import { Ledger } from './ledger.ts';
+import { Ledger, type Write } from './ledger.ts';
 import { Outage } from './outage.ts';
 import type { Feature, Plan } from './plan.ts';
 import { WorkTime } from './work-time.ts';
@@ -30,6 +30,8 @@ export class Run {
   readonly outage: Outage = new Outage(this);
   /** The actors of the catalog for which code with a migration has run a handler. */
   readonly migrated = new Set<string>();
+  /** How each process of the app repeats a call with an idempotency key. */
+  readonly repeaters = new Map<Process, (write: Write) => Promise<void>>();
   readonly story: string[] = [];
   /** Set while no call of the app may fail. */
   guarantee: { readonly when: string } | undefined;

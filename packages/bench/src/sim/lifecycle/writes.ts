@@ -5,6 +5,7 @@ import { hasCode } from '@quorate/core';
 import type { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import type { Process } from '@quorate/simulation/internal';
 import type { Bank } from './bank.ts';
+import type { Carts } from './carts.ts';
 import type { Catalog } from './catalog.ts';
 import type { Write } from './ledger.ts';
 import { type Order, type OrderMethods, taskOf } from './releases.ts';
@@ -21,6 +22,7 @@ export interface Services {
   readonly orders: DurableActors<Order, OrderMethods>;
   readonly bank: Bank | undefined;
   readonly sqlBank: SqlBank | undefined;
+  readonly carts: Carts | undefined;
   readonly catalog: Catalog | undefined;
   /** Undefined on a store. */
   readonly files: Files | undefined;
@@ -144,6 +146,11 @@ export const writeKinds = {
     make: async ({ catalog }, write) => catalog?.create(write),
     find: async ({ catalog }, write) => catalog?.has(write) ?? false,
     isFinished: async ({ catalog }, write) => catalog?.isFinished(write) ?? false,
+  },
+  keyedCall: {
+    make: async ({ carts }, write) => carts?.make(write),
+    find: async ({ carts }, write) => carts?.has(write) ?? false,
+    isFinished: async ({ carts }, write) => carts?.hasEffect(write) ?? false,
   },
   command: {
     async make({ run, cluster }, { id }) {
