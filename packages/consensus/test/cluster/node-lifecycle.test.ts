@@ -1,15 +1,13 @@
 /** The app and admin operations start and stop the same nodes at the same time. */
 import type { CodedError, NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { scriptedNodes } from './scripted-nodes.ts';
+import { idle, scriptedNodes } from './scripted-nodes.ts';
 
 const [a, b, c, d] = ['a', 'b', 'c', 'd'] as [NodeId, NodeId, NodeId, NodeId];
 const patient = { timeoutMs: 60_000 };
 
 /** The code that a call fails with, or what it resolves with. */
 const outcome = (call: Promise<unknown>): Promise<unknown> => call.catch((error: CodedError) => error.code);
-/** Resolves when everything that can happen has happened. */
-const settled = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 5));
 
 describe('a restart by the app', () => {
   test('joins another that is under way: the replicas are opened once', async () => {
@@ -42,9 +40,9 @@ describe('a restart by the app', () => {
     const { epochs, lifecycle, steps, up } = await scriptedNodes();
     const { end } = steps.lasts('remove c');
     const ordered = epochs.reconfigure({ members: ['a', 'b'] }, patient);
-    await settled();
+    await steps.reached('remove c');
     const restarted = lifecycle.restart(c).catch((error: unknown) => error);
-    await settled();
+    await idle();
     expect(steps.fresh()).not.toContain('restart c');
     end();
     expect(await restarted).toMatchObject({ code: 'ERR_STOPPED', message: 'node c has left the cluster' });
@@ -57,7 +55,7 @@ describe('a restart by the app', () => {
     const { epochs, lifecycle, steps } = await scriptedNodes();
     const opening = steps.lasts('open b');
     const restarted = outcome(lifecycle.restart(b));
-    await settled();
+    await steps.reached('open b');
     steps.meets('kill b', () => {
       // Its thread ends, and the pending calls with it.
       opening.fail('ERR_STOPPED');
@@ -85,7 +83,7 @@ describe('replace', () => {
     const before = await record();
     steps.fails('set aside b', 'ERR_DISK_FAILED');
     expect(await outcome(epochs.replace('b', patient))).toBe('ERR_DISK_FAILED');
-    await settled();
+    await steps.reached('open b');
     expect(lifecycle.isOpen(b)).toBe(true);
     expect(await record()).toEqual(before);
     expect(await folders()).toEqual(['a', 'b', 'c']);

@@ -2,6 +2,7 @@
  * The nodes and leaders of a cluster, played by the test, for reconfigurations. Every step is recorded, and a test can
  * make steps fail or hang.
  */
+import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError, type ErrorCode, type NodeId, seededRandom, systemClock } from '@quorate/core';
 import { MemoryFileSystem, openNodeDirectory, readNodeDirectory } from '@quorate/storage';
@@ -18,6 +19,12 @@ import type { EpochChange, ReplicaStatus } from '../../src/format/message.ts';
 import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
 
 export const directory = '/cluster';
+
+/**
+ * Resolves when no promise can make progress. The nodes and their disk use neither timers nor I/O, so a step that has not
+ * been taken by then is waiting for something.
+ */
+export const idle = (): Promise<void> => setImmediate();
 
 /** One group: its epoch, and how its leader answers. */
 class ScriptedGroup implements GroupClient {
@@ -110,10 +117,18 @@ class ScriptedGroup implements GroupClient {
 class Steps {
   readonly taken: string[] = [];
   readonly #plans = new Map<string, () => Promise<void>>();
+  readonly #awaited = new Map<string, () => void>();
 
   async take(step: string): Promise<void> {
     this.taken.push(step);
+    this.#awaited.get(step)?.();
     await this.#plans.get(step)?.();
+  }
+
+  /** Resolves when that step is among those taken, and everything that follows from it at once has happened. */
+  async reached(step: string): Promise<void> {
+    if (!this.taken.includes(step)) await new Promise<void>((resolve) => this.#awaited.set(step, resolve));
+    await idle();
   }
 
   /** Makes that step fail from now on. */

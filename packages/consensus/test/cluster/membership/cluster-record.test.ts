@@ -1,4 +1,5 @@
 /** Concurrent changes of a cluster's record are all kept. */
+import { setImmediate } from 'node:timers/promises';
 import { type NodeId, seededRandom } from '@quorate/core';
 import { type File, MemoryFileSystem, type OpenMode, openNodeDirectory } from '@quorate/storage';
 import { beforeEach, expect, test } from 'vitest';
@@ -98,7 +99,9 @@ test('what is read slowly of a disk is not noted over a newer one that has taken
       await record.noteDisk(a);
       return disk;
     });
-  await new Promise((resolve) => setTimeout(resolve, 5));
+  // The disk uses only promises, so after one turn the replacement has got as far as it can.
+  await setImmediate();
+  expect(fileSystem.slow, 'the slow read has begun').toBeUndefined();
   goOn();
   await old;
   const disk = await replaced;

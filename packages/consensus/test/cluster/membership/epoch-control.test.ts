@@ -2,7 +2,7 @@
 /** Every way in which a reconfiguration can end, with the nodes and leaders played by the test. */
 import type { CodedError, ErrorCode, NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { scriptedNodes } from '../scripted-nodes.ts';
+import { idle, scriptedNodes } from '../scripted-nodes.ts';
 
 const [a, b, c, d] = ['a', 'b', 'c', 'd'] as [NodeId, NodeId, NodeId, NodeId];
 const patient = { timeoutMs: 60_000 };
@@ -12,9 +12,6 @@ const withD = { members: ['a', 'b', 'c', 'd'] };
 async function outcome(call: Promise<unknown>): Promise<unknown> {
   return call.catch((error: CodedError) => error.code);
 }
-
-/** Resolves when everything that can happen has happened. */
-const settled = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 5));
 
 /** The operations by name, each with a step for every stage. */
 const orders = {
@@ -46,7 +43,7 @@ describe('the cluster stops', () => {
     const nodes = await scriptedNodes();
     const { end, fail } = nodes.steps.lasts(step);
     const ordered = outcome(orders[order](nodes));
-    await settled();
+    await nodes.steps.reached(step);
     expect(nodes.steps.fresh().at(-1)).toBe(step);
     const stopped = nodes.epochs.stop();
     // The clients are stopped next, and decide the outcome of each call.
@@ -56,7 +53,7 @@ describe('the cluster stops', () => {
     const wrote = await nodes.record();
     nodes.steps.fresh();
     end();
-    await settled();
+    await idle();
     expect(nodes.steps.fresh()).toEqual([]);
     expect(await nodes.record()).toEqual(wrote);
     expect(await outcome(orders[order](nodes))).toBe('ERR_STOPPED');
@@ -70,7 +67,7 @@ describe('the cluster stops', () => {
     await nodes.epochs.stop();
     nodes.steps.fresh();
     end();
-    await settled();
+    await idle();
     expect(nodes.steps.fresh()).toEqual([]);
   });
 
@@ -78,7 +75,7 @@ describe('the cluster stops', () => {
     const nodes = await scriptedNodes();
     nodes.steps.lasts('remove c');
     const ordered = outcome(nodes.epochs.reconfigure({ members: ['a', 'b'] }, patient));
-    await settled();
+    await nodes.steps.reached('remove c');
     await nodes.epochs.stop();
     expect(await ordered).toBe(2);
     expect((await nodes.record()).members).toEqual([a, b]);
@@ -88,7 +85,7 @@ describe('the cluster stops', () => {
     const nodes = await scriptedNodes();
     nodes.steps.lasts('open d');
     const ordered = outcome(nodes.epochs.reconfigure(withD, patient));
-    await settled();
+    await nodes.steps.reached('open d');
     await nodes.epochs.stop();
     expect(await ordered).toBe('ERR_STOPPED');
     expect(nodes.up).toEqual(new Set([a, b, c]));
@@ -111,7 +108,7 @@ describe('an operation behind another', () => {
     expect(await ofGroup).toBe('ERR_OVERLOADED');
     end();
     expect(await first).toBe(2);
-    await settled();
+    await idle();
     expect(nodes.steps.taken.filter((step) => /kill|add|change/.test(step))).toEqual(['change 0']);
   });
 });
@@ -134,7 +131,7 @@ describe('a leaver that does not end', () => {
     expect(await outcome(early)).toBe('ERR_NO_QUORUM');
     expect(nodes.steps.taken).not.toContain('add c');
     const ordered = nodes.epochs.reconfigure(back, patient);
-    await settled();
+    await idle();
     end();
     expect(await ordered).toBe(3);
     expect(nodes.steps.fresh().filter((step) => /remove|add/.test(step))).toEqual(['remove c', 'add c']);
@@ -158,7 +155,7 @@ test.each([
   nodes.steps.lasts(step);
   const controller = new AbortController();
   const ordered = outcome(order(nodes, controller.signal));
-  await settled();
+  await nodes.steps.reached(step);
   const signal = nodes.clients[0]?.signals.get(step);
   expect(signal?.aborted).toBe(false);
   controller.abort();
@@ -288,7 +285,7 @@ describe('an operation fails', () => {
       code: 'ERR_NO_QUORUM',
       message: expect.stringContaining('(d) were not all ready'),
     });
-    await settled();
+    await nodes.steps.reached('remove d');
     expect(nodes.up).toEqual(new Set([a, b, c]));
     expect((await nodes.record()).joining).toEqual([]);
   });
@@ -417,7 +414,7 @@ describe('replace', () => {
       expect(await nodes.epochs.reconfigure({ algorithm: 'multi-paxos' }, patient)).toBe(2);
       nodes.steps.fresh();
       end();
-      await settled();
+      await nodes.steps.reached('open b');
       expect(nodes.steps.fresh()).toEqual(['restart b', 'open b']);
       expect(nodes.up).toEqual(new Set([a, b, c]));
       expect((await nodes.record()).disks).toEqual(before.disks);
@@ -431,7 +428,7 @@ describe('replace', () => {
     const { end } = nodes.steps.lasts('kill b');
     await outcome(nodes.epochs.replace('b', { timeoutMs: 20 }));
     const ordered = nodes.epochs.replace('b', patient);
-    await settled();
+    await idle();
     nodes.steps.fresh();
     end();
     expect(await ordered).toBe(2);
@@ -446,7 +443,7 @@ describe('replace', () => {
     const nodes = await scriptedNodes(2);
     const { end } = nodes.steps.lasts('nothing under way 1');
     const ordered = nodes.epochs.replace('b', patient);
-    await settled();
+    await nodes.steps.reached('nothing under way 1');
     expect(nodes.steps.taken.filter((step) => /kill|restart/.test(step))).toEqual([]);
     end();
     expect(await ordered).toBe(2);
@@ -458,10 +455,10 @@ describe('replace', () => {
     await outcome(nodes.epochs.replace('b', { timeoutMs: 20 }));
     const restarting = nodes.steps.lasts('restart b');
     killing.end();
-    await settled();
+    await nodes.steps.reached('restart b');
     nodes.steps.fresh();
     const ordered = nodes.epochs.replace('b', patient);
-    await settled();
+    await idle();
     expect(nodes.steps.fresh().filter((step) => /kill|restart/.test(step))).toEqual([]);
     restarting.end();
     expect(await ordered).toBe(2);
@@ -478,7 +475,7 @@ describe('replace', () => {
     nodes.steps.lasts(step);
     const controller = new AbortController();
     const ordered = nodes.epochs.replace('b', { ...patient, signal: controller.signal });
-    await settled();
+    await nodes.steps.reached(step);
     controller.abort();
     await expect(ordered).rejects.toMatchObject({
       code: 'ERR_ABORTED',
@@ -520,7 +517,7 @@ describe('replace', () => {
     const nodes = await scriptedNodes();
     const { fail } = nodes.steps.lasts('barrier 0');
     const ordered = outcome(nodes.epochs.replace('b', patient));
-    await settled();
+    await nodes.steps.reached('barrier 0');
     expect(nodes.clients[0]?.barrierTimeoutMs).toBeGreaterThan(2_900);
     expect(nodes.clients[0]?.barrierTimeoutMs).toBeLessThanOrEqual(3_000);
     fail('ERR_NO_QUORUM');
@@ -532,9 +529,9 @@ describe('replace', () => {
     const nodes = await scriptedNodes(2);
     const [first, second] = [nodes.steps.lasts('barrier 0'), nodes.steps.lasts('barrier 1')];
     const ordered = outcome(nodes.epochs.replace('b', patient));
-    await settled();
+    await nodes.steps.reached('barrier 1');
     second.end();
-    await settled();
+    await idle();
     nodes.steps.succeeds('barrier 0');
     first.fail('ERR_NO_QUORUM');
     expect(await ordered).toBe(2);
@@ -563,7 +560,7 @@ describe('replace', () => {
       // The others are asked first, before the member is touched.
       const { end } = nodes.steps.lasts('established 1');
       const first = outcome(nodes.epochs.replace('b', patient));
-      await settled();
+      await nodes.steps.reached('established 1');
       nodes.steps.fails(step, code);
       end();
       expect(await first).toBe(code);
