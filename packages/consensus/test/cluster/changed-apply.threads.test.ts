@@ -1,23 +1,21 @@
 // @module-tag slow
 /** An app whose `apply` was changed under the same version starts on the data of the old one. */
-import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { Cluster, type ClusterOptions, type StateMachineDefinition } from '@quorate/consensus';
-import { expect, onTestFinished, test } from 'vitest';
-import { eventually, machineUrl, temporaryDirectory } from './running-cluster.ts';
+import { basename, join } from 'node:path';
+import type { Cluster, ClusterOptions, StateMachineDefinition } from '@quorate/consensus';
+import { expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
+import { eventually, machineUrl, startCluster, temporaryDirectory } from './running-cluster.ts';
 
 type Balance = StateMachineDefinition<number, null, number, number>;
 const nodes = ['a', 'b', 'c'];
-const pair = { nodes: 2 };
 /** At a stop, followers get an election timeout for the last command, and the machine may be busy. */
 const patient = { electionTimeoutMs: [150, 1_000], stopTimeoutMs: 30_000 } as const;
 const call = { timeoutMs: 20_000 };
 
-async function start(directory: string, how: string, options: Partial<ClusterOptions> = {}) {
+function start(directory: string, how: string, options: Partial<ClusterOptions> = {}) {
   const stateMachine = new URL(`?${how}`, machineUrl('balance'));
-  const cluster = await Cluster.start<Balance>({ stateMachine, storage: { directory }, ...options });
-  onTestFinished(() => cluster.stop());
-  return cluster;
+  return startCluster<Balance>({ stateMachine, storage: { directory }, ...options });
 }
 
 async function crash(cluster: Cluster<Balance>): Promise<void> {
@@ -29,30 +27,28 @@ const balancesOf = (cluster: Cluster<Balance>): Promise<number[]> =>
   Promise.all(cluster.status().members.map((node) => cluster.query(null, { ...call, node })));
 
 const snapshotsIn = (directory: string): string[][] =>
-  nodes
-    .filter((node) => existsSync(join(directory, node)))
-    .map((node) => readdirSync(join(directory, node, 'snapshots')).sort());
+  nodes.map((node) => platform.files.below(join(directory, node, 'snapshots')).map((path) => basename(path)));
 
 const changed = { code: 'ERR_STATE_DIVERGED', message: expect.stringContaining('raise the version') };
 
 test('1,550 stays 1,550, after a crash and after a stop', async () => {
   const directory = temporaryDirectory();
-  const first = await start(directory, 'unsaved', pair);
+  const first = await start(directory, 'unsaved');
   for (let at = 0; at < 31; at++) await first.propose(50, call);
   await crash(first);
 
-  await expect(start(directory, 'factor=10', pair).then(balancesOf)).rejects.toMatchObject(changed);
-  expect(snapshotsIn(directory)).toEqual([[], []]);
+  await expect(start(directory, 'factor=10').then(balancesOf)).rejects.toMatchObject(changed);
+  expect(snapshotsIn(directory)).toEqual([[], [], []]);
 
-  const old = await start(directory, '', { ...patient, ...pair });
-  expect(await balancesOf(old)).toEqual([1_550, 1_550]);
+  const old = await start(directory, '', patient);
+  expect(await balancesOf(old)).toEqual([1_550, 1_550, 1_550]);
   await old.stop();
   const saved = snapshotsIn(directory);
-  expect(saved.map(({ length }) => length)).toEqual([1, 1]);
+  expect(saved.map(({ length }) => length)).toEqual([1, 1, 1]);
 
   // Nothing is replayed now, so the new code only applies what comes.
-  const corrected = await start(directory, 'factor=10', pair);
-  expect(await balancesOf(corrected)).toEqual([1_550, 1_550]);
+  const corrected = await start(directory, 'factor=10');
+  expect(await balancesOf(corrected)).toEqual([1_550, 1_550, 1_550]);
   await corrected.stop();
   expect(snapshotsIn(directory)).toEqual(saved);
 });
@@ -73,13 +69,13 @@ test('two nodes that are put back to an old copy are noticed, though the cluster
   const first = await start(directory, '');
   await first.propose(1, call);
   await first.stop();
-  cpSync(directory, copy, { recursive: true, verbatimSymlinks: true });
+  await platform.files.copyFolder(directory, copy);
   const second = await start(directory, '');
   for (let at = 0; at < 5; at++) await second.propose(10, call);
   await second.stop();
   for (const node of ['a', 'b']) {
-    rmSync(join(directory, node), { recursive: true });
-    cpSync(join(copy, node), join(directory, node), { recursive: true });
+    await platform.files.remove(join(directory, node));
+    await platform.files.copyFolder(join(copy, node), join(directory, node));
   }
   const third = await start(directory, '');
   // If c is elected, it brings the others up to date, and nothing is lost.
@@ -94,9 +90,9 @@ test('two nodes that are put back to an old copy are noticed, though the cluster
 });
 
 /** Nodes that have marked 150, and were killed. */
-async function crashedAt150(options: Partial<ClusterOptions> = {}): Promise<string> {
+async function crashedAt150(): Promise<string> {
   const directory = temporaryDirectory();
-  const cluster = await start(directory, 'unsaved', options);
+  const cluster = await start(directory, 'unsaved');
   const stateMachine = new URL('?unsaved', machineUrl('balance'));
   const named = await cluster.openGroup<Balance>('named', { stateMachine, ...call });
   for (const group of [cluster, named]) for (let at = 0; at < 3; at++) await group.propose(50, call);
@@ -113,7 +109,9 @@ async function crashedAt150(options: Partial<ClusterOptions> = {}): Promise<stri
 
 const withOption = { ...changed, details: { option: 'acceptReplayedState' } };
 
-test('one node that mismatches does not block the start, and is repaired', async () => {
+test('one node that mismatches does not block the start, and is repaired', {
+  onlyReal: 'each thread needs its own instance of the module',
+}, async () => {
   const directory = await crashedAt150();
   const cluster = await start(directory, `factor=10&only=${join(temporaryDirectory(), 'first')}`);
   const warnings: string[] = [];
@@ -127,16 +125,16 @@ test('one node that mismatches does not block the start, and is repaired', async
 });
 
 test('the option that the error names is needed for one start only, also by a named group', async () => {
-  const directory = await crashedAt150(pair);
+  const directory = await crashedAt150();
   const tenfold = { stateMachine: new URL('?factor=10', machineUrl('balance')), ...call };
-  await expect(start(directory, 'factor=10', pair)).rejects.toMatchObject(withOption);
-  const old = await start(directory, 'unsaved', pair);
+  await expect(start(directory, 'factor=10')).rejects.toMatchObject(withOption);
+  const old = await start(directory, 'unsaved');
   await expect(old.openGroup('named', tenfold)).rejects.toMatchObject(withOption);
   await crash(old);
 
   const stateMachines = { named: tenfold.stateMachine };
-  await crash(await start(directory, 'factor=10', { ...pair, acceptReplayedState: true, stateMachines }));
-  const cluster = await start(directory, 'factor=10', pair);
+  await crash(await start(directory, 'factor=10', { acceptReplayedState: true, stateMachines }));
+  const cluster = await start(directory, 'factor=10');
   const named = await cluster.openGroup<Balance>('named', tenfold);
-  expect([await balancesOf(cluster), await named.query(null, call)]).toEqual([[1_500, 1_500], 1_500]);
+  expect([await balancesOf(cluster), await named.query(null, call)]).toEqual([[1_500, 1_500, 1_500], 1_500]);
 });

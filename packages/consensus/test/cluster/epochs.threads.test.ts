@@ -1,13 +1,14 @@
 // @module-tag slow
 /**
- * A running cluster changes its algorithm, its members and a member's disk under load, on real threads and disks. Every
+ * A running cluster changes its algorithm, its members and a member's disk under load. Every
  * acknowledged command takes effect once.
  */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '@quorate/consensus';
-import { describe, expect, test } from 'vitest';
+import { describe, expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
+import { timeoutSignal } from '../platforms/waiting.ts';
 import {
   algorithms,
   countsOf,
@@ -25,7 +26,7 @@ const other = { raft: 'multi-paxos', 'multi-paxos': 'raft' } as const;
 const patient = { timeoutMs: 30_000 };
 
 /** Writers that run until they are stopped. They note what was acknowledged and what failed. */
-function keepWriting(cluster: Cluster<Ledger>, writers: number, pauseMs = 0) {
+function keepWriting(cluster: Cluster<Ledger>, writers: number) {
   const acknowledged: string[] = [];
   const failures: unknown[] = [];
   let isStopping = false;
@@ -38,7 +39,6 @@ function keepWriting(cluster: Cluster<Ledger>, writers: number, pauseMs = 0) {
       } catch (error) {
         failures.push(error);
       }
-      if (pauseMs > 0) await sleep(pauseMs);
     }
   };
   const running = Array.from({ length: writers }, (_, writer) => write(writer));
@@ -77,9 +77,9 @@ describe.each(algorithms)('from %s', (algorithm) => {
   test('a change to the present state, after one that was given up, succeeds only if the cluster is in that state', async () => {
     const cluster = await startLedger({ algorithm, storage: { directory: temporaryDirectory() } });
     await leaderOf(cluster);
-    for (const abortAfterMs of [0, 1, 2, 4, 7, 11]) {
+    for (let abortAfterMs = 0; abortAfterMs < 12; abortAfterMs++) {
       const present = cluster.status().algorithm as typeof algorithm;
-      const givenUp = AbortSignal.timeout(abortAfterMs);
+      const givenUp = timeoutSignal(abortAfterMs);
       await outcomeOf(cluster.reconfigure({ algorithm: other[present] }, { signal: givenUp }));
       const told = await outcomeOf(cluster.reconfigure({ algorithm: present }, patient));
       // Everything that was under way has taken effect by the time that commands are served again.
@@ -94,8 +94,8 @@ describe.each(algorithms)('from %s', (algorithm) => {
     const directory = temporaryDirectory();
     const cluster = await startLedger({ algorithm, nodes: ['a', 'b', 'c'], storage: { directory } });
     await leaderOf(cluster);
-    const load = keepWriting(cluster, 4, 50);
-    await eventually('some commands', () => load.acknowledged.length > 12);
+    const load = keepWriting(cluster, 16);
+    await eventually('some commands', () => load.acknowledged.length > 100);
     await cluster.reconfigure({ members: ['b', 'c', 'd', 'e'] }, patient);
     expect(cluster.status().members).toEqual(['b', 'c', 'd', 'e']);
     expect(Object.keys(cluster.status().nodes).sort()).toEqual(['b', 'c', 'd', 'e']);
@@ -108,10 +108,14 @@ describe.each(algorithms)('from %s', (algorithm) => {
     await cluster.faults.kill(leader);
     await expectEachOnce(cluster, acknowledged);
     // The data of the removed nodes stays on the disk.
-    expect(readdirSync(directory)).toEqual(expect.arrayContaining(['a', 'b', 'c', 'd', 'e', 'f']));
+    expect(await platform.files.list(directory)).toEqual(
+      expect.arrayContaining(['a', 'b', 'c', 'd', 'e', 'f']),
+    );
   });
 
-  test('a restart finds the epoch of the directory, whatever the options say', async () => {
+  test('a restart finds the epoch of the directory, whatever the options say', {
+    realInCi: algorithm === 'raft',
+  }, async () => {
     const directory = temporaryDirectory();
     const first = await startLedger({ algorithm, nodes: 2, storage: { directory } });
     await first.propose('before', patient);
@@ -128,12 +132,14 @@ describe.each(algorithms)('from %s', (algorithm) => {
     expect(await ledgerOf(second)).toEqual(['before', 'between', 'after']);
   });
 
-  test('a member whose disk is gone is readmitted, and votes again only in a new epoch', async () => {
+  test('a member whose disk is gone is readmitted, and votes again only in a new epoch', {
+    realInCi: algorithm === 'multi-paxos',
+  }, async () => {
     const directory = temporaryDirectory();
     const cluster = await startLedger({ algorithm, nodes: ['a', 'b', 'c'], storage: { directory } });
     for (const id of ['one', 'two', 'three']) await cluster.propose(id, patient);
     await cluster.faults.kill('b');
-    rmSync(join(directory, 'b'), { recursive: true });
+    await platform.files.remove(join(directory, 'b'));
     expect(await cluster.replace('b', patient)).toBe(2);
     await cluster.propose('four', patient);
     // Without a, b has to have a vote and the whole log, or nothing can be committed.
@@ -219,7 +225,7 @@ describe.each(algorithms)('from %s, in memory', (algorithm) => {
     const cluster = await shared();
     const leader = await leaderOf(cluster);
     const { size } = await countsOf(cluster);
-    for (let number = 0; number < 15; number++) {
+    for (let number = 0; number < 50; number++) {
       await cluster.propose(`${number}`, patient);
       for (const node of ['a', 'b', 'c'].filter((name) => name !== leader)) {
         expect(await cluster.query('size', { ...patient, node })).toBe(size + number + 1);
@@ -233,14 +239,13 @@ test('a joiner that cannot be opened leaves no trace, and one that was opened be
   const directory = temporaryDirectory();
   const cluster = await startLedger({ nodes: ['a', 'b'], storage: { directory } });
   await cluster.propose('one', patient);
-  mkdirSync(join(directory, 'e'));
-  writeFileSync(join(directory, 'e', 'holiday.jpg'), 'not a node');
+  await platform.files.write(join(directory, 'e', 'holiday.jpg'), 'not a node');
   const both = cluster.reconfigure({ members: ['a', 'b', 'd', 'e'] }, patient);
   await expect(both).rejects.toMatchObject({ code: 'ERR_FOREIGN_DATA' });
   expect(Object.keys(cluster.status().nodes).sort()).toEqual(['a', 'b']);
   await cluster.reconfigure({ members: ['a', 'b', 'd'] }, patient);
   await cluster.faults.kill('d');
-  rmSync(join(directory, 'd'), { recursive: true });
+  await platform.files.remove(join(directory, 'd'));
   await expect(cluster.faults.restart('d')).rejects.toMatchObject({ code: 'ERR_LOG_CORRUPT' });
   await cluster.stop();
   const again = await startLedger({ nodes: ['a', 'b'], storage: { directory } });
@@ -254,7 +259,7 @@ test('a member that did not catch up in time gets its vote later, on the same ne
   const leader = await leaderOf(cluster);
   const member = ['a', 'b', 'c'].find((node) => node !== leader) as string;
   await cluster.faults.kill(member);
-  rmSync(join(directory, member), { recursive: true });
+  await platform.files.remove(join(directory, member));
   for (const from of ['a', 'b', 'c'].filter((node) => node !== member))
     await cluster.faults.link({ from, to: member, partitioned: true });
   // The leader answers before the deadline, so it is certain that nothing was changed.
@@ -264,7 +269,7 @@ test('a member that did not catch up in time gets its vote later, on the same ne
   });
   await cluster.faults.heal();
   expect(await cluster.replace(member, patient)).toBe(2);
-  expect(readdirSync(directory).filter((name) => name.includes('replaced'))).toEqual([]);
+  expect((await platform.files.list(directory)).filter((name) => name.includes('replaced'))).toEqual([]);
   await cluster.propose('two', patient);
   const third = ['a', 'b', 'c'].find((node) => node !== leader && node !== member) as string;
   await cluster.faults.kill(third);
@@ -281,7 +286,7 @@ test.each([1, 2])('of %s nodes none is replaced: what it holds is needed', async
     code: 'ERR_NO_QUORUM',
     message: expect.stringContaining('a cannot be replaced'),
   });
-  expect(readdirSync(directory).filter((name) => name.includes('replaced'))).toEqual([]);
+  expect((await platform.files.list(directory)).filter((name) => name.includes('replaced'))).toEqual([]);
   await cluster.propose('two', patient);
   expect(await ledgerOf(cluster)).toEqual(['one', 'two']);
 });

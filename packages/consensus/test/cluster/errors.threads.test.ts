@@ -1,9 +1,12 @@
 // @module-tag slow
 /** Errors have a name and a code, and nothing hangs or is lost because of them. */
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, type ClusterEvents, type ClusterOptions } from '@quorate/consensus';
-import { describe, expect, test } from 'vitest';
+import type { Cluster, ClusterEvents, ClusterOptions } from '@quorate/consensus';
+import { describe, expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
+import { nowMs, untilPasses } from '../platforms/waiting.ts';
 import {
   algorithms,
   countsOf,
@@ -17,6 +20,7 @@ import {
   outcomeOf,
   preparedDirectory,
   sharedLedger,
+  startCluster,
   startLedger,
   temporaryDirectory,
   withOutstanding,
@@ -70,7 +74,7 @@ describe('options', () => {
     ['elections', { elections: true }, 'algorithm, nodes'],
   ])('%s: %j is refused, with what is allowed', async (option, options, allowed) => {
     const wrong = { stateMachine, storage: 'memory', ...options } as unknown as ClusterOptions;
-    const error = await Cluster.start(wrong).catch((reason: unknown) => reason);
+    const error = await startCluster(wrong).catch((reason: unknown) => reason);
     expect(error).toMatchObject({
       code: 'ERR_OPTION_INVALID',
       details: { option, value: expect.any(String), allowed: expect.stringContaining(allowed) },
@@ -111,10 +115,10 @@ describe('modules', () => {
     ['without a default export', 'no-default-export', 'defineStateMachine'],
     ['not made by defineStateMachine', 'not-defined', 'defineStateMachine'],
     ['that throws as it is loaded', 'throws-at-load', 'broken at load'],
-  ])('a state machine %s is refused', async (_, name, says) => {
+  ])('a state machine %s is refused', { onlyReal: 'Node loads the module' }, async (_, name, says) => {
     const directory = temporaryDirectory();
     await expect(
-      Cluster.start({ nodes: 1, stateMachine: machineUrl(name), storage: { directory } }),
+      startCluster({ nodes: 1, stateMachine: machineUrl(name), storage: { directory } }),
     ).rejects.toMatchObject({
       code: 'ERR_MODULE_INVALID',
       message: expect.stringContaining(says),
@@ -123,10 +127,10 @@ describe('modules', () => {
     await livedIn(directory, 1);
   });
 
-  test('an algorithm that is no protocol is refused', async () => {
+  test('an algorithm that is no protocol is refused', { onlyReal: 'Node loads the module' }, async () => {
     const options = { stateMachine, nodes: 1, storage: 'memory' } as const;
     for (const algorithm of [machineUrl('no-such-module'), machineUrl('no-default-export')]) {
-      await expect(Cluster.start({ ...options, algorithm })).rejects.toMatchObject({
+      await expect(startCluster({ ...options, algorithm })).rejects.toMatchObject({
         code: 'ERR_MODULE_INVALID',
       });
     }
@@ -147,15 +151,13 @@ describe.each(algorithms)('an apply that throws, under %s', (algorithm) => {
       { status: 'fulfilled', value: { id: 'after', position: 3 } },
     ]);
     for (const node of ['a', 'b'])
-      await expect
-        .poll(() => cluster.status().nodes[node]?.role, { timeout: 10_000 })
-        .toMatch(/leader|follower/);
+      await untilPasses(() => expect(cluster.status().nodes[node]?.role).toMatch(/leader|follower/), 10_000);
     expect([...(await countsOf(cluster)).keys()]).toEqual(['before', 'after']);
   });
 });
 
 describe('one of several calls', () => {
-  test('whose query throws fails alone', async () => {
+  test('whose query throws fails alone', { realInCi: true }, async () => {
     const cluster = await startLedger({ nodes: 1 });
     const answers = await Promise.allSettled([
       cluster.query('size', { timeoutMs }),
@@ -186,10 +188,10 @@ describe('directories', () => {
   const ofOneNode = preparedDirectory((directory) => livedIn(directory, 1));
   const ofThreeNodes = preparedDirectory(livedIn);
 
-  test('one that this process uses already is refused', async () => {
+  test('one that this process uses already is refused', { realInCi: true }, async () => {
     const storage = { directory: temporaryDirectory() };
     const cluster = await startLedger({ nodes: 1, storage });
-    await expect(Cluster.start({ stateMachine, storage })).rejects.toMatchObject({
+    await expect(startCluster({ stateMachine, storage })).rejects.toMatchObject({
       code: 'ERR_DIRECTORY_IN_USE',
     });
     await cluster.stop();
@@ -199,22 +201,22 @@ describe('directories', () => {
   test('the folder of a node of another cluster is refused', async () => {
     const [ours, theirs] = [await ofOneNode(), temporaryDirectory()];
     await livedIn(theirs, 1);
-    swap(join(ours, 'a'), join(theirs, 'a'));
+    await swap(join(ours, 'a'), join(theirs, 'a'));
     for (const directory of [ours, theirs]) {
-      await expect(Cluster.start({ stateMachine, storage: { directory } })).rejects.toMatchObject({
+      await expect(startCluster({ stateMachine, storage: { directory } })).rejects.toMatchObject({
         code: 'ERR_FOREIGN_DATA',
         message: expect.stringContaining('belongs to cluster'),
       });
     }
-    swap(join(ours, 'a'), join(theirs, 'a'));
+    await swap(join(ours, 'a'), join(theirs, 'a'));
     await livedIn(ours, 1);
   });
 
   test('the folder of another node of the same cluster is refused', async () => {
     const directory = temporaryDirectory();
     await livedIn(directory, 2);
-    swap(join(directory, 'a'), join(directory, 'b'));
-    await expect(Cluster.start({ stateMachine, storage: { directory } })).rejects.toMatchObject({
+    await swap(join(directory, 'a'), join(directory, 'b'));
+    await expect(startCluster({ stateMachine, storage: { directory } })).rejects.toMatchObject({
       code: 'ERR_FOREIGN_DATA',
       message: expect.stringContaining('belongs to node'),
     });
@@ -222,8 +224,8 @@ describe('directories', () => {
 
   test('nodes whose cluster.json is gone are refused', async () => {
     const directory = await ofOneNode();
-    rmSync(join(directory, 'cluster.json'));
-    await expect(Cluster.start({ stateMachine, storage: { directory } })).rejects.toMatchObject({
+    await platform.files.remove(join(directory, 'cluster.json'));
+    await expect(startCluster({ stateMachine, storage: { directory } })).rejects.toMatchObject({
       code: 'ERR_FOREIGN_DATA',
     });
   });
@@ -234,10 +236,10 @@ describe('directories', () => {
   ])('a cluster.json that %s is refused', async (_, damage) => {
     const directory = await ofOneNode();
     const path = join(directory, 'cluster.json');
-    const text = readFileSync(path, 'utf8');
+    const text = platform.files.read(path).toString();
     expect(damage(text)).not.toBe(text);
-    writeFileSync(path, damage(text));
-    await expect(Cluster.start({ stateMachine, storage: { directory } })).rejects.toMatchObject({
+    await platform.files.write(path, damage(text));
+    await expect(startCluster({ stateMachine, storage: { directory } })).rejects.toMatchObject({
       code: 'ERR_LOG_CORRUPT',
       message: expect.stringContaining('cluster.json'),
     });
@@ -246,7 +248,7 @@ describe('directories', () => {
   test('one that was written under another version of the state machine is refused', async () => {
     const directory = await ofOneNode();
     const later = { stateMachine: machineUrl('ledger-version-2'), storage: { directory } };
-    await expect(Cluster.start(later)).rejects.toMatchObject({
+    await expect(startCluster(later)).rejects.toMatchObject({
       code: 'ERR_FOREIGN_DATA',
       message: expect.stringMatching(/version 1 .* version 2/),
     });
@@ -259,25 +261,25 @@ describe('directories', () => {
     await cluster.propose('lived', { timeoutMs });
     await cluster.faults.kill('b');
     const folder = join(directory, 'b');
-    renameSync(folder, `${folder} elsewhere`);
+    await platform.files.rename(folder, `${folder} elsewhere`);
     const refusal = { code: 'ERR_LOG_CORRUPT', message: expect.stringContaining('blank') };
     await expect(cluster.faults.restart('b')).rejects.toMatchObject(refusal);
     expect(cluster.status().nodes['b']).toMatchObject({ role: 'failed', failure: refusal });
     await cluster.faults.kill('b');
-    rmSync(folder, { recursive: true, force: true });
-    renameSync(`${folder} elsewhere`, folder);
+    await platform.files.remove(folder);
+    await platform.files.rename(`${folder} elsewhere`, folder);
     await cluster.faults.restart('b');
     await nodeIs(cluster, 'b', ({ role, failure }) => role !== 'failed' && failure === undefined);
   });
 
-  test.each<[string, (directory: string) => void]>([
-    ['is gone', (folder) => rmSync(folder, { recursive: true })],
-    ['has lost its log', (folder) => rmSync(join(folder, 'log'), { recursive: true })],
+  test.each<[string, (folder: string) => Promise<void>]>([
+    ['is gone', (folder) => platform.files.remove(folder)],
+    ['has lost its log', (folder) => platform.files.remove(join(folder, 'log'))],
   ])('a member whose folder %s serves no more; the others go on', async (_, damage) => {
     const directory = await ofThreeNodes();
     const folder = join(directory, 'b');
-    damage(folder);
-    const left = filesIn(folder);
+    await damage(folder);
+    const left = platform.files.below(folder);
     const cluster = await startLedger({ storage: { directory } });
     expect(await next(cluster, 'warning')).toEqual({
       message: expect.stringContaining('node b cannot serve'),
@@ -290,15 +292,15 @@ describe('directories', () => {
     expect((await countsOf(cluster)).get('lived')).toBe(1);
     await cluster.stop();
     // It is still refused, and nothing new is written in place of the lost data.
-    expect(filesIn(folder)).toEqual(left);
+    expect(platform.files.below(folder)).toEqual(left);
     const again = await startLedger({ storage: { directory } });
     expect(again.status().nodes['b']?.role).toBe('failed');
   });
 
   test('with a majority of folders gone the cluster does not start', async () => {
     const directory = await ofThreeNodes();
-    for (const node of ['a', 'b']) rmSync(join(directory, node), { recursive: true });
-    await expect(Cluster.start({ stateMachine, storage: { directory } })).rejects.toMatchObject({
+    for (const node of ['a', 'b']) await platform.files.remove(join(directory, node));
+    await expect(startCluster({ stateMachine, storage: { directory } })).rejects.toMatchObject({
       code: 'ERR_LOG_CORRUPT',
     });
   });
@@ -307,11 +309,17 @@ describe('directories', () => {
     ['lies where nothing can be made', () => '/proc/quorate'],
     ['is a file', () => withFile(join(temporaryDirectory(), 'file'))],
     ['lies below a file', () => join(withFile(join(temporaryDirectory(), 'file')), 'data')],
-  ])('one that %s is refused', async (_, directory) => {
-    await expect(Cluster.start({ stateMachine, storage: { directory: directory() } })).rejects.toMatchObject({
-      code: 'ERR_DISK_FAILED',
-    });
-  });
+  ])(
+    'one that %s is refused',
+    { onlyReal: 'the operating system rejects the path' },
+    async (_, directory) => {
+      await expect(startCluster({ stateMachine, storage: { directory: directory() } })).rejects.toMatchObject(
+        {
+          code: 'ERR_DISK_FAILED',
+        },
+      );
+    },
+  );
 });
 
 describe.each(algorithms)('disks that fail at run time, under %s', (algorithm) => {
@@ -320,35 +328,39 @@ describe.each(algorithms)('disks that fail at run time, under %s', (algorithm) =
   test.each([
     ['ENOSPC', 'ERR_DISK_FULL'],
     ['EROFS', 'ERR_DISK_FAILED'],
-  ] as const)('%s at the leader: it stops, says so, and the others go on', async (errno, code) => {
-    const cluster = await shared();
-    const leader = await leaderOf(cluster);
-    const failed = next(cluster, 'node-failed');
-    const ids = freshIds(300);
-    await withOutstanding(ids, 64, async (id) => {
-      if (id === ids[100]) cluster.faults.disk(leader, { fail: { errno } });
-      await cluster.propose(id, { timeoutMs });
-    });
-    expect(await failed).toMatchObject({ node: leader, code });
-    expect(cluster.status().nodes[leader]).toMatchObject({ role: 'failed', failure: { code } });
-    expect(await leaderOf(cluster, leader)).not.toBe(leader);
+  ] as const)(
+    '%s at the leader: it stops, says so, and the others go on',
+    { realInCi: algorithm === 'raft' },
+    async (errno, code) => {
+      const cluster = await shared();
+      const leader = await leaderOf(cluster);
+      const failed = next(cluster, 'node-failed');
+      const ids = freshIds(600);
+      await withOutstanding(ids, 64, async (id) => {
+        if (id === ids[200]) cluster.faults.disk(leader, { fail: { errno } });
+        await cluster.propose(id, { timeoutMs });
+      });
+      expect(await failed).toMatchObject({ node: leader, code });
+      expect(cluster.status().nodes[leader]).toMatchObject({ role: 'failed', failure: { code } });
+      expect(await leaderOf(cluster, leader)).not.toBe(leader);
 
-    // Once its disk is healthy, the node is restarted, recovers and catches up.
-    await cluster.faults.restart(leader);
-    await nodeIs(cluster, leader, ({ role }) => role === 'follower');
-    const { commitIndex } = cluster.status().nodes[await leaderOf(cluster)] as { commitIndex: number };
-    await nodeIs(cluster, leader, ({ appliedIndex }) => appliedIndex >= commitIndex);
-    const counts = await countsOf(cluster);
-    expect(ids.filter((id) => counts.get(id) !== 1)).toEqual([]);
-  });
+      // Once its disk is healthy, the node is restarted, recovers and catches up.
+      await cluster.faults.restart(leader);
+      await nodeIs(cluster, leader, ({ role }) => role === 'follower');
+      const { commitIndex } = cluster.status().nodes[await leaderOf(cluster)] as { commitIndex: number };
+      await nodeIs(cluster, leader, ({ appliedIndex }) => appliedIndex >= commitIndex);
+      const counts = await countsOf(cluster);
+      expect(ids.filter((id) => counts.get(id) !== 1)).toEqual([]);
+    },
+  );
 
   test('all disks full: every call ends in time, and nothing acknowledged is lost', async () => {
     const storage = { directory: temporaryDirectory() };
     const cluster = await startLedger({ algorithm, storage });
-    const ids = freshIds(800);
+    const ids = freshIds(2_000);
     const outcomes = new Map<string, string>();
-    let fillAt = 200;
-    const began = performance.now();
+    let fillAt = 500;
+    const began = nowMs();
     await withOutstanding(ids, 128, async (id) => {
       if (outcomes.size >= fillAt) {
         fillAt = Number.POSITIVE_INFINITY;
@@ -356,9 +368,9 @@ describe.each(algorithms)('disks that fail at run time, under %s', (algorithm) =
       }
       outcomes.set(id, await outcomeOf(cluster.propose(id, { timeoutMs: 2_000 })));
     });
-    expect(performance.now() - began).toBeLessThan(timeoutMs);
+    expect(nowMs() - began).toBeLessThan(timeoutMs);
     const acknowledged = ids.filter((id) => outcomes.get(id) === 'acknowledged');
-    expect(acknowledged.length).toBeGreaterThanOrEqual(200);
+    expect(acknowledged.length).toBeGreaterThanOrEqual(500);
     expect([...new Set(outcomes.values())].sort()).toEqual([
       'ERR_DISK_FULL',
       'ERR_OUTCOME_UNKNOWN',
@@ -396,17 +408,10 @@ describe.each(algorithms)('disks that fail at run time, under %s', (algorithm) =
   });
 });
 
-/** The files below a folder; none when it does not exist. */
-function filesIn(folder: string): string[] {
-  if (!existsSync(folder)) return [];
-  const found = readdirSync(folder, { recursive: true, withFileTypes: true });
-  return found.filter((entry) => entry.isFile()).map(({ name }) => name);
-}
-
-function swap(one: string, other: string): void {
-  renameSync(one, `${one}.aside`);
-  renameSync(other, one);
-  renameSync(`${one}.aside`, other);
+async function swap(one: string, other: string): Promise<void> {
+  await platform.files.rename(one, `${one}.aside`);
+  await platform.files.rename(other, one);
+  await platform.files.rename(`${one}.aside`, other);
 }
 
 function withFile(path: string): string {

@@ -1,9 +1,10 @@
 // @module-tag slow
 /**
- * Exactly once with 1,000 commands under way on real threads: answers are lost, the leader dies, the client retries,
+ * Exactly once with 1,000 commands under way: answers are lost, the leader dies, the client retries,
  * and each command takes effect once.
  */
-import { describe, expect, test } from 'vitest';
+import { describe, expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
 import {
   algorithms,
   countsOf,
@@ -20,7 +21,9 @@ import {
 const timeoutMs = 30_000;
 
 describe.each(algorithms)('%s', (algorithm) => {
-  test('all replies are lost and the leader dies: what was applied is answered by the next one, not applied again', async () => {
+  test('all replies are lost and the leader dies: what was applied is answered by the next one, not applied again', {
+    realInCi: algorithm === 'raft',
+  }, async () => {
     const cluster = await startLedger({ algorithm, storage: { directory: temporaryDirectory() } });
     const leader = await leaderOf(cluster);
     await cluster.propose('first', { timeoutMs });

@@ -1,10 +1,11 @@
 // @module-tag slow
-/** Many groups on the same three nodes, on real threads and disks. Each is a state machine of its own. */
-import { rmSync } from 'node:fs';
+/** Many groups on the same three nodes. Each is a state machine of its own. */
 import { join } from 'node:path';
 import type { Cluster, Group } from '@quorate/consensus';
-import { nodeFileSystem, readSealed, writeSealed } from '@quorate/storage';
-import { describe, expect, test } from 'vitest';
+import { readSealed, writeSealed } from '@quorate/storage';
+import { describe, expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
 import { algorithms, eventually, type Ledger, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const other = { raft: 'multi-paxos', 'multi-paxos': 'raft' } as const;
@@ -36,10 +37,10 @@ describe.each(algorithms)('%s', (algorithm) => {
   test('each group has its own commands, and goes on without the node that led it', async () => {
     const cluster = await startLedger({
       algorithm,
-      groups: 6,
+      groups: 12,
       storage: { directory: temporaryDirectory() },
     });
-    const groups = groupsOf(cluster, 6);
+    const groups = groupsOf(cluster, 12);
     await write(groups, 'one');
     expect(await ledgersOf(groups)).toEqual(holding(groups, 'one'));
     // Only this group changes its leader.
@@ -58,7 +59,9 @@ describe.each(algorithms)('%s', (algorithm) => {
     expect(await ledgersOf(groups)).toEqual(holding(groups, 'one', 'two', 'three'));
   });
 
-  test('a node that hangs is noticed by quiesced groups, too', async () => {
+  test('a node that hangs is noticed by quiesced groups, too', {
+    realInCi: algorithm === 'raft',
+  }, async () => {
     const cluster = await startLedger({
       algorithm,
       groups: 6,
@@ -81,7 +84,7 @@ describe.each(algorithms)('%s', (algorithm) => {
 
   test('after a stop all groups are found again, in their epochs', async () => {
     const directory = temporaryDirectory();
-    const first = await startLedger({ algorithm, nodes: 2, groups: 5, storage: { directory } });
+    const first = await startLedger({ algorithm, groups: 5, storage: { directory } });
     const before = groupsOf(first, 5);
     await write(before, 'one');
     expect(await before[2]?.reconfigure({ algorithm: other[algorithm] }, patient)).toBe(2);
@@ -89,7 +92,7 @@ describe.each(algorithms)('%s', (algorithm) => {
     expect(before.map((group) => group.status().epoch)).toEqual([1, 1, 2, 1, 1]);
     await first.stop();
 
-    const second = await startLedger({ algorithm, nodes: 2, groups: 5, storage: { directory } });
+    const second = await startLedger({ algorithm, groups: 5, storage: { directory } });
     const after = groupsOf(second, 5);
     await write(after, 'three');
     expect(await ledgersOf(after)).toEqual(holding(after, 'one', 'two', 'three'));
@@ -100,8 +103,8 @@ describe.each(algorithms)('%s', (algorithm) => {
 
   test('a change of the members concerns all groups, and so does a disk that is replaced', async () => {
     const directory = temporaryDirectory();
-    const cluster = await startLedger({ algorithm, groups: 3, storage: { directory } });
-    const groups = groupsOf(cluster, 3);
+    const cluster = await startLedger({ algorithm, groups: 5, storage: { directory } });
+    const groups = groupsOf(cluster, 5);
     await write(groups, 'one');
     await groups[1]?.reconfigure({ algorithm: other[algorithm] }, patient);
     await cluster.reconfigure({ members: ['b', 'c', 'd'] }, patient);
@@ -111,7 +114,7 @@ describe.each(algorithms)('%s', (algorithm) => {
     expect(await ledgersOf(groups)).toEqual(holding(groups, 'one', 'two'));
 
     await cluster.faults.kill('c');
-    rmSync(join(directory, 'c'), { recursive: true });
+    await platform.files.remove(join(directory, 'c'));
     await cluster.replace('c', patient);
     // Without b, every group needs what c has learned.
     await cluster.faults.kill('b');
@@ -145,10 +148,10 @@ test('a member that was never seen to open its disk learns, in whatever epoch ea
   await first.stop();
   // As if the disk of c had hung since the first start.
   const name = 'cluster.json';
-  const { disks, ...rest } = (await readSealed(nodeFileSystem(), join(directory, name))) ?? {};
+  const { disks, ...rest } = (await readSealed(platform.system.fileSystem, join(directory, name))) ?? {};
   const { c: _, ...others } = disks as Record<string, string>;
-  await writeSealed(nodeFileSystem(), { directory, name }, { ...rest, disks: others });
-  rmSync(join(directory, 'c'), { recursive: true });
+  await writeSealed(platform.system.fileSystem, { directory, name }, { ...rest, disks: others });
+  await platform.files.remove(join(directory, 'c'));
   const warnings: string[] = [];
   const second = await startLedger({ groups: 2, storage: { directory } });
   second.on('warning', ({ message }) => warnings.push(message));

@@ -1,16 +1,17 @@
 // @module-tag slow
 /** Changes of members that were left unfinished in one directory. `stored-data/write-mid-change.mjs` describes the fixture. */
-import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster } from '@quorate/consensus';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
 import { eventually, type Ledger, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const patient = { timeoutMs: 30_000 };
 
-function startInMidChange(shared = false): Promise<Cluster<Ledger>> {
+async function startInMidChange(shared = false): Promise<Cluster<Ledger>> {
   const directory = join(temporaryDirectory(), 'data');
-  cpSync(join(import.meta.dirname, 'stored-data', 'mid-change'), directory, { recursive: true });
+  await platform.files.copyStored(join(import.meta.dirname, 'stored-data', 'mid-change'), directory);
   return startLedger({ groups: 2, storage: { directory, shared } });
 }
 
@@ -33,7 +34,7 @@ async function expectFinishedOn(cluster: Cluster<Ledger>, members: readonly stri
   await expectSettledOn(cluster, members);
 }
 
-test('a change that left group 1 ahead of group 0 can be repeated', async () => {
+test('a change that left group 1 ahead of group 0 can be repeated', { realInCi: true }, async () => {
   const cluster = await startInMidChange();
   await cluster.reconfigure({ members: ['a', 'd'] }, patient);
   await expectSettledOn(cluster, ['a', 'd']);

@@ -1,7 +1,9 @@
 // @module-tag slow
 /** When a leader dies, hangs or is cut off, the others continue, and no read returns old data. */
 import type { Cluster } from '@quorate/consensus';
-import { describe, expect, test } from 'vitest';
+import { describe, expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { nowMs, sleep } from '../platforms/waiting.ts';
 import {
   algorithms,
   countsOf,
@@ -25,8 +27,6 @@ const noQuorum = { code: expect.stringMatching(/^ERR_(NO_QUORUM|OUTCOME_UNKNOWN)
 const othersThan = (cluster: Cluster<Ledger>, node: string): string[] =>
   Object.keys(cluster.status().nodes).filter((name) => name !== node);
 
-const anotherTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
 describe.each(algorithms)('%s', (algorithm) => {
   test('a leader that is killed under load is replaced, and the load goes on', async () => {
     const cluster = await startLedger({ algorithm, storage: { directory: temporaryDirectory() } });
@@ -34,17 +34,17 @@ describe.each(algorithms)('%s', (algorithm) => {
     cluster.on('leader', ({ node }) => heard.push(`${node} leads`));
     cluster.on('node-down', ({ node, reason }) => heard.push(`${node} down: ${reason}`));
     const leader = await leaderOf(cluster);
-    const ids = freshIds(1_000);
+    const ids = freshIds(3_000);
     let killedAtMs = Number.POSITIVE_INFINITY;
     let firstAfterMs = Number.POSITIVE_INFINITY;
     await withOutstanding(ids, 64, async (id) => {
-      if (id === ids[300]) {
+      if (id === ids[1_000]) {
         await cluster.faults.kill(leader);
-        killedAtMs = performance.now();
+        killedAtMs = nowMs();
       }
-      const isAfter = performance.now() > killedAtMs;
+      const isAfter = nowMs() > killedAtMs;
       await cluster.propose(id, { timeoutMs });
-      if (isAfter) firstAfterMs = Math.min(firstAfterMs, performance.now());
+      if (isAfter) firstAfterMs = Math.min(firstAfterMs, nowMs());
     });
     expect(firstAfterMs - killedAtMs).toBeLessThan(electionMs);
     const successor = await leaderOf(cluster, leader);
@@ -57,6 +57,7 @@ describe.each(algorithms)('%s', (algorithm) => {
 
   test.each([true, false])(
     'with peer-down notices %s, a killed leader is replaced',
+    { realInCi: algorithm === 'raft' },
     async (peerDownHints) => {
       const [shortestMs, longestMs] = [1_500, 3_000];
       const cluster = await startLedger({
@@ -67,10 +68,10 @@ describe.each(algorithms)('%s', (algorithm) => {
       });
       const leader = await leaderOf(cluster);
       await cluster.propose('before', { timeoutMs });
-      const killedAtMs = performance.now();
+      const killedAtMs = nowMs();
       await cluster.faults.kill(leader);
       await cluster.propose('after', { timeoutMs });
-      const awayMs = performance.now() - killedAtMs;
+      const awayMs = nowMs() - killedAtMs;
       // With a heartbeat every 50 ms, the followers had waited for a while already.
       if (peerDownHints) expect(awayMs).toBeLessThan(shortestMs / 2);
       else expect(awayMs).toBeGreaterThan(shortestMs / 2);
@@ -104,12 +105,12 @@ describe.each(algorithms)('%s, in a partition', (algorithm) => {
     await cluster.propose('with a majority', { timeoutMs });
     await cluster.faults.partition([['a'], ['b'], ['c']]);
     await nodeIs(cluster, leader, ({ role }) => role !== 'leader');
-    const began = performance.now();
+    const began = nowMs();
     const proposal = cluster.propose('nowhere', { timeoutMs: 300 });
     const query = cluster.query('size', { timeoutMs: 300 });
     await expect(proposal).rejects.toMatchObject(noQuorum);
     await expect(query).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
-    expect(performance.now() - began).toBeLessThan(300 + electionMs);
+    expect(nowMs() - began).toBeLessThan(300 + electionMs);
     expect(await cluster.query('size', { consistency: 'session', timeoutMs })).toBe(size + 1);
 
     await cluster.faults.heal();
@@ -127,7 +128,9 @@ describe.each(algorithms)('%s', (algorithm) => {
     expect((await cluster.health({ timeoutMs: 200 })).status).toBe('unavailable');
   });
 
-  test('a leader whose thread hangs is replaced; when it goes on it answers no read from its past', async () => {
+  test('a leader whose thread hangs is replaced; when it goes on it answers no read from its past', {
+    realInCi: algorithm === 'multi-paxos',
+  }, async () => {
     // The timeout is so long that nobody has stepped down when the old leader stops.
     const cluster = await startLedger({ algorithm, nodes: 5, electionTimeoutMs: [400, 800] });
     const old = await leaderOf(cluster);
@@ -147,7 +150,7 @@ describe.each(algorithms)('%s', (algorithm) => {
     // Without a known leader, each read asks another node, and one of them is the node that hangs.
     for (let read = 0; read < 10; read++) {
       reads.push(cluster.query({ id: 'meanwhile' }, { timeoutMs }));
-      await anotherTurn();
+      await sleep(0);
     }
     await expect(cluster.query('size', { timeoutMs: 150 })).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
     await cluster.faults.resume(old);

@@ -1,10 +1,18 @@
 // @module-tag slow
-/** Groups that are opened by name, on real threads and disks. The simulation creates them under faults. */
-import { readdirSync, writeFileSync } from 'node:fs';
+/** Groups that are opened by name. The simulation creates them under faults. */
 import { join } from 'node:path';
-import { Cluster, type ClusterOptions, type Group, registerStateMachine } from '@quorate/consensus';
-import { expect, onTestFinished, test } from 'vitest';
-import { algorithms, eventually, ledgerUrl, machineUrl, temporaryDirectory } from './running-cluster.ts';
+import { type Cluster, type ClusterOptions, type Group, registerStateMachine } from '@quorate/consensus';
+import { expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
+import {
+  algorithms,
+  eventually,
+  ledgerUrl,
+  machineUrl,
+  startCluster,
+  temporaryDirectory,
+} from './running-cluster.ts';
 
 const patient = { timeoutMs: 20_000 };
 const flawed = (flaw: string): URL => new URL(`?${flaw}`, machineUrl('flawed'));
@@ -13,10 +21,8 @@ const ledger = { stateMachine: ledgerUrl, ...patient };
 const counter = { stateMachine: counterUrl, ...patient };
 const small = { snapshotEveryBytes: 4_096, segmentBytes: 4_096 };
 
-async function start(options: Partial<ClusterOptions> = {}): Promise<Cluster> {
-  const cluster = await Cluster.start({ storage: 'memory', ...options });
-  onTestFinished(() => cluster.stop());
-  return cluster;
+function start(options: Partial<ClusterOptions> = {}): Promise<Cluster> {
+  return startCluster({ storage: 'memory', ...options });
 }
 
 function fails(call: Promise<unknown>, code: string, text: string): Promise<void> {
@@ -93,7 +99,9 @@ test('a node that was cut off when the module was supplied gets it afterwards', 
   await allVote(group);
 });
 
-test('what is refused leaves no group behind', async () => {
+test('what is refused leaves no group behind', {
+  onlyReal: 'an import that never ends would stop the virtual time',
+}, async () => {
   const cluster = await start({ nodes: 1 });
   const open = (stateMachine: string | URL) => cluster.openGroup('one', { stateMachine, ...patient });
   await fails(cluster.openGroup('a/b', ledger), 'ERR_OPTION_INVALID', 'option name');
@@ -123,19 +131,19 @@ test('what is refused leaves no group behind', async () => {
 test('a closed group keeps its data while segments are recycled, and mends a damaged snapshot', async () => {
   const directory = temporaryDirectory();
   const options = { nodes: 1, storage: { directory }, stateMachine: ledgerUrl, ...small };
-  const filesIn = (folder: string): string[] => readdirSync(join(directory, 'a', folder));
+  const filesIn = (folder: string) => platform.files.list(join(directory, 'a', folder));
   const first = await start(options);
   await fill(await first.openGroup('orders', ledger), 14);
   await first.stop();
-  const segments = filesIn('log');
+  const segments = await filesIn('log');
 
   const second = await start(options);
   await fill(second.group(0), 150);
   await second.stop();
-  expect(filesIn('log').filter((name) => segments.includes(name))).toEqual([]);
-  const snapshots = filesIn('snapshots').filter((name) => /^4096-.*snap$/.test(name));
+  expect((await filesIn('log')).filter((name) => segments.includes(name))).toEqual([]);
+  const snapshots = (await filesIn('snapshots')).filter((name) => /^4096-.*snap$/.test(name));
   const newest = snapshots.sort(new Intl.Collator('en', { numeric: true }).compare).at(-1);
-  writeFileSync(join(directory, 'a', 'snapshots', newest as string), 'damaged');
+  await platform.files.write(join(directory, 'a', 'snapshots', newest as string), 'damaged');
 
   const third = await start(options);
   const otherVersion = { stateMachine: machineUrl('ledger-version-2'), ...patient };
@@ -172,8 +180,8 @@ test('the state machine of the cluster can be added later, and not left out agai
   await Promise.all(
     Array.from({ length: 20 }, (_, at) => first.openGroup(`${at}`.padEnd(128, '-'), counter)),
   );
-  await eventually('a snapshot', () =>
-    readdirSync(join(directory, 'a', 'snapshots')).some((name) => name.endsWith('.qsnap')),
+  await eventually('a snapshot', async () =>
+    (await platform.files.list(join(directory, 'a', 'snapshots'))).some((name) => name.endsWith('.qsnap')),
   );
   await first.stop();
 

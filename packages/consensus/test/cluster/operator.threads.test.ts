@@ -1,6 +1,7 @@
 // @module-tag slow
 /** Operators and watchdogs that act on the same cluster at the same time neither block it nor leave anything behind. */
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
 import { algorithms, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const patient = { timeoutMs: 20_000 };
@@ -25,7 +26,7 @@ test.each(algorithms)(
   },
 );
 
-test('faults are healed though a paused member has left the cluster', async () => {
+test('faults are healed though a paused member has left the cluster', { realInCi: true }, async () => {
   const cluster = await startLedger({ nodes: 4, storage: { directory: temporaryDirectory() } });
   await cluster.faults.pause('d');
   await cluster.reconfigure({ members: ['a', 'b', 'c'] }, patient);

@@ -1,10 +1,11 @@
 // @module-tag slow
-/** Groups on some of the nodes, on real threads and disks. The simulation moves and removes them under faults. */
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+/** Groups on some of the nodes. The simulation moves and removes them under faults. */
+import { basename, join } from 'node:path';
 import type { Cluster } from '@quorate/consensus';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
+import { sleep } from '../platforms/waiting.ts';
 import {
   algorithms,
   eventually,
@@ -42,7 +43,7 @@ test.each(algorithms)(
         let count = 0;
         do {
           await group.propose(`${count++}`, patient);
-          await sleep(100);
+          await sleep(platform.isSimulated ? 20 : 100);
         } while (isMoving && at < 4);
         return count;
       }),
@@ -67,8 +68,8 @@ test.each(algorithms)(
 
     const snapshots = () =>
       [...'bcde']
-        .flatMap((node) => readdirSync(join(directory, node, 'snapshots')))
-        .filter((file) => !file.startsWith('0-'));
+        .flatMap((node) => platform.files.below(join(directory, node, 'snapshots')))
+        .filter((file) => !basename(file).startsWith('0-'));
     expect(snapshots()).not.toEqual([]);
     await second.faults.kill('c');
     await Promise.all(found.map(({ name = '' }) => second.removeGroup(name, patient)));

@@ -1,10 +1,11 @@
 // @module-tag slow
 /** A cluster that starts on an existing directory continues where it was, and a restarted node catches up. */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Cluster, ClusterOptions } from '@quorate/consensus';
-import { decodeSegment, nodeFileSystem, readSealed, writeSealed } from '@quorate/storage';
-import { describe, expect, test } from 'vitest';
+import { decodeSegment, readSealed, writeSealed } from '@quorate/storage';
+import { describe, expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
 import {
   algorithms,
   countsOf,
@@ -42,13 +43,14 @@ async function expectEverywhere(cluster: Cluster<Ledger>, ids: readonly string[]
   }
 }
 
-const logFiles = (directory: string, node: string): string[] => readdirSync(join(directory, node, 'log'));
+const logFiles = (directory: string, node: string): string[] =>
+  platform.files.below(join(directory, node, 'log')).map((path) => basename(path));
 
 /** Whether the node's complete log has a snapshot with entries that it never held itself. */
 function hasInstalled(directory: string, node: string): boolean {
   const held = new Set<number>();
   for (const name of logFiles(directory, node).sort()) {
-    for (const frame of decodeSegment(readFileSync(join(directory, node, 'log', name))).frames) {
+    for (const frame of decodeSegment(platform.files.read(join(directory, node, 'log', name))).frames) {
       if (frame.kind !== 'record') continue;
       const { record } = frame;
       if (record.type === 'entries') for (const { index } of record.entries) held.add(index);
@@ -84,13 +86,13 @@ describe.each(algorithms)('%s', (algorithm) => {
 
   test('a log that was cut short by snapshots gives the same state after a restart', async () => {
     const directory = temporaryDirectory();
-    const ids = freshIds(1_000);
+    const ids = freshIds(1_500);
     const first = await startLedger({ algorithm, nodes: 2, storage: { directory }, ...compacting });
     await write(first, ids);
     await first.stop();
     for (const node of ['a', 'b']) {
       expect(logFiles(directory, node), 'old segments go').not.toContain('0000000000000001.log');
-      expect(readdirSync(join(directory, node, 'snapshots')).length).toBeGreaterThan(0);
+      expect((await platform.files.list(join(directory, node, 'snapshots'))).length).toBeGreaterThan(0);
     }
     const second = await startLedger({ algorithm, nodes: 2, storage: { directory }, ...compacting });
     await expectEverywhere(second, ids);
@@ -99,16 +101,18 @@ describe.each(algorithms)('%s', (algorithm) => {
   test('sessions live in log and snapshot: the death of all nodes at once costs no command and doubles none', async () => {
     const storage = { directory: temporaryDirectory() };
     const cluster = await startLedger({ algorithm, storage, ...compacting });
-    const ids = freshIds(1_000);
+    const ids = freshIds(1_500);
     let acknowledged = 0;
     const load = withOutstanding(ids, 64, async (id) => {
       await cluster.propose({ id, fill: new Uint8Array(100) }, { timeoutMs });
       acknowledged += 1;
     });
     const nodes = ['a', 'b', 'c'];
-    await eventually('half are acknowledged', () => acknowledged >= ids.length / 2);
-    await Promise.all(nodes.map((node) => cluster.faults.kill(node)));
-    await Promise.all(nodes.map((node) => cluster.faults.restart(node)));
+    for (const enough of [500, 1_000]) {
+      await eventually(`${enough} are acknowledged`, () => acknowledged >= enough);
+      await Promise.all(nodes.map((node) => cluster.faults.kill(node)));
+      await Promise.all(nodes.map((node) => cluster.faults.restart(node)));
+    }
     await load;
     await expectEverywhere(cluster, ids);
   });
@@ -130,7 +134,9 @@ describe.each(algorithms)('%s', (algorithm) => {
     expect(hasInstalled(directory, follower)).toBe(false);
   });
 
-  test('a node that was down for longer than the log reaches back is sent a snapshot', async () => {
+  test('a node that was down for longer than the log reaches back is sent a snapshot', {
+    realInCi: algorithm === 'raft',
+  }, async () => {
     const directory = temporaryDirectory();
     const cluster = await startLedger({ algorithm, storage: { directory }, snapshotEveryBytes: 16 * 1024 });
     const leader = await leaderOf(cluster);
@@ -144,7 +150,7 @@ describe.each(algorithms)('%s', (algorithm) => {
     while (snapshotsSince.size < 4) {
       await write(cluster, ids.slice(written, written + 100));
       written += 100;
-      for (const name of readdirSync(join(directory, leader, 'snapshots'))) {
+      for (const name of await platform.files.list(join(directory, leader, 'snapshots'))) {
         if (name.endsWith('.qsnap')) snapshotsSince.add(name);
       }
     }
@@ -165,11 +171,11 @@ test('a warning names each node that an interrupted operation has left without a
   await first.stop();
   // As a process leaves it that was killed while it replaced b, and another one while d joined.
   const name = 'cluster.json';
-  const { disks, ...identity } = (await readSealed(nodeFileSystem(), join(directory, name))) ?? {};
+  const { disks, ...identity } = (await readSealed(platform.system.fileSystem, join(directory, name))) ?? {};
   const { b: _, ...others } = disks as Record<string, string>;
   const left = { ...identity, members: ['a', 'c'], joining: ['b', 'd'], disks: others };
-  await writeSealed(nodeFileSystem(), { directory, name }, left);
-  rmSync(join(directory, 'b'), { recursive: true });
+  await writeSealed(platform.system.fileSystem, { directory, name }, left);
+  await platform.files.remove(join(directory, 'b'));
 
   const warnings: string[] = [];
   const start = async (): Promise<Cluster<Ledger>> => {
@@ -202,16 +208,18 @@ test('options that agree with the directory are no reason for a warning', async 
   expect(warnings).toEqual([]);
 });
 
-test('a node whose log ends in a torn commit goes on without it, and the app is told', async () => {
+test('a node whose log ends in a torn commit goes on without it, and the app is told', {
+  realInCi: true,
+}, async () => {
   const directory = temporaryDirectory();
   const first = await startLedger({ nodes: 2, storage: { directory } });
   await first.propose('one', { timeoutMs });
   await first.stop();
   const path = join(directory, 'b', 'log', logFiles(directory, 'b').sort()[0] as string);
-  const bytes = readFileSync(path);
+  const bytes = platform.files.read(path);
   // As after a power failure during the very last write.
   const end = decodeSegment(bytes).frames.at(-1)?.end ?? 0;
-  writeFileSync(path, bytes.fill(0, end - 16, end));
+  await platform.files.write(path, bytes.fill(0, end - 16, end));
   const cluster = await startLedger({ nodes: 2, storage: { directory } });
   const warnings: string[] = [];
   cluster.on('warning', ({ message }) => warnings.push(message));

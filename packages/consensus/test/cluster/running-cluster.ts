@@ -1,19 +1,22 @@
 /**
- * Clusters on real threads and directories, for tests; stopped when the test ends.
+ * Clusters and directories on the test's platform, which end with the test.
  *
  * Tests wait for what they want to see, with a deadline, and never for a fixed time.
  */
-import { randomUUID } from 'node:crypto';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { cpSync, rmSync } from 'node:fs';
 import {
   Cluster,
   type ClusterOptions,
+  type ConnectOptions,
   type NodeStatus,
   type StateMachineDefinition,
 } from '@quorate/consensus';
+import type { AnyDefinition } from '@quorate/consensus/internal';
 import { afterAll, afterEach, onTestFailed, onTestFinished } from 'vitest';
+import { platform } from '../platforms/test-platform.ts';
+import { eventually } from '../platforms/waiting.ts';
+
+export { eventually };
 
 export const algorithms = ['raft', 'multi-paxos'] as const;
 
@@ -31,31 +34,45 @@ export type Ledger = StateMachineDefinition<LedgerCommand, LedgerQuery, LedgerRe
 export const machineUrl = (name: string): URL => new URL(`./machines/${name}.mjs`, import.meta.url);
 export const ledgerUrl = machineUrl('ledger');
 
-let running: Cluster<Ledger>[] = [];
+const running: Cluster<AnyDefinition>[] = [];
 
-afterEach(async () => {
-  const clusters = running;
-  running = [];
-  await Promise.all(clusters.map((cluster) => cluster.stop()));
-}, 30_000);
+export async function stopClusters(): Promise<void> {
+  await Promise.all(running.splice(0).map((cluster) => cluster.stop()));
+}
 
-/** A cluster of ledgers, in memory unless the options say otherwise; stopped when the test ends. */
-export async function startLedger(options: Partial<ClusterOptions> = {}): Promise<Cluster<Ledger>> {
-  const cluster = await Cluster.start<Ledger>({ stateMachine: ledgerUrl, storage: 'memory', ...options });
+afterEach(stopClusters, 30_000);
+
+export async function startCluster<D extends AnyDefinition = StateMachineDefinition>(
+  options: ClusterOptions,
+): Promise<Cluster<D>> {
+  const cluster = await Cluster.start<D>(platform.on(options));
   running.push(cluster);
   return cluster;
 }
 
+export async function connectCluster<D extends AnyDefinition = StateMachineDefinition>(
+  options: ConnectOptions,
+): Promise<Cluster<D>> {
+  const cluster = await Cluster.connect<D>(platform.on(options));
+  running.push(cluster);
+  return cluster;
+}
+
+/** A cluster of ledgers, in memory unless the options say otherwise. */
+export function startLedger(options: Partial<ClusterOptions> = {}): Promise<Cluster<Ledger>> {
+  return startCluster<Ledger>({ stateMachine: ledgerUrl, storage: 'memory', ...options });
+}
+
 /** An empty directory, removed when the test ends. */
 export function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'quorate-test-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = platform.files.newDirectory();
+  if (!platform.isSimulated) onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
 }
 
 /**
  * One cluster of ledgers for the tests of a suite, because starting threads costs more than most tests. Each test
- * must leave it without faults. After a test that fails, the next one gets a new cluster.
+ * must leave it without faults. After a test that fails, the next one gets a new cluster, as does each test in a `World`.
  */
 export function sharedLedger(
   options: Partial<ClusterOptions>,
@@ -72,15 +89,20 @@ export function sharedLedger(
   };
   afterAll(discard);
   return async () => {
+    if (platform.isSimulated)
+      return startLedger({
+        storage: medium === 'disk' ? { directory: temporaryDirectory() } : 'memory',
+        ...options,
+      });
     onTestFailed(discard);
-    if (medium === 'disk') directory ??= mkdtempSync(join(tmpdir(), 'quorate-test-'));
+    if (medium === 'disk') directory ??= platform.files.newDirectory();
     const storage = directory === undefined ? 'memory' : { directory };
     cluster ??= await Cluster.start<Ledger>({ stateMachine: ledgerUrl, storage, ...options });
     return cluster;
   };
 }
 
-/** Runs `prepare` once for a suite. Each call gives a copy of what it has written, removed when the test ends. */
+/** Runs `prepare` once for a suite, and in each `World`. Each call gives a temporary copy of what it has written. */
 export function preparedDirectory(prepare: (directory: string) => Promise<void>): () => Promise<string> {
   const whole = { recursive: true, verbatimSymlinks: true };
   let original: string | undefined;
@@ -89,30 +111,14 @@ export function preparedDirectory(prepare: (directory: string) => Promise<void>)
   });
   return async () => {
     const directory = temporaryDirectory();
-    if (original === undefined) {
+    if (platform.isSimulated) await prepare(directory);
+    else if (original === undefined) {
       await prepare(directory);
-      original = mkdtempSync(join(tmpdir(), 'quorate-test-'));
+      original = platform.files.newDirectory();
       cpSync(directory, original, whole);
     } else cpSync(original, directory, whole);
     return directory;
   };
-}
-
-/** Resolves with the first truthy answer. @throws when there is none within `withinMs` */
-export async function eventually<T>(
-  what: string,
-  ask: () => T | Promise<T>,
-  withinMs = 15_000,
-): Promise<NonNullable<T>> {
-  const beganMs = performance.now();
-  while (true) {
-    const answer = await ask();
-    if (answer) return answer as NonNullable<T>;
-    const waitedMs = performance.now() - beganMs;
-    if (waitedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${what}`);
-    // A short wait ends promptly, and a long one costs little processor time.
-    await new Promise((resolve) => setTimeout(resolve, Math.min(2 + waitedMs / 20, 50)));
-  }
 }
 
 /** The first node that leads and is not excluded. */
@@ -157,7 +163,7 @@ export async function outcomeOf(proposed: Promise<unknown>): Promise<Outcome> {
 
 /** Ids that are used only once. */
 export function freshIds(count: number): string[] {
-  const prefix = randomUUID().slice(0, 8);
+  const prefix = platform.system.randomUuid().slice(0, 8);
   return Array.from({ length: count }, (_, at) => `${prefix}-${at}`);
 }
 

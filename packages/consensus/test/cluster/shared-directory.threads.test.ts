@@ -12,8 +12,12 @@ import {
   type HandOver,
   type ServiceMemory,
 } from '@quorate/consensus';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect } from 'vitest';
+import { test } from '../platforms/both-platforms.ts';
+import { platform } from '../platforms/test-platform.ts';
+import { timeoutSignal } from '../platforms/waiting.ts';
 import {
+  connectCluster,
   countsOf,
   eventually,
   freshIds,
@@ -31,10 +35,8 @@ function share(directory: string, options: Partial<ClusterOptions> = {}): Promis
   return startLedger({ storage: { directory, shared: true }, nodes: 1, ...options });
 }
 
-async function connect(directory: string): Promise<Cluster<Ledger>> {
-  const cluster = await Cluster.connect<Ledger>({ directory, ...patient });
-  onTestFinished(() => cluster.stop());
-  return cluster;
+function connect(directory: string): Promise<Cluster<Ledger>> {
+  return connectCluster<Ledger>({ directory, ...patient });
 }
 
 function warningsOf(cluster: Cluster<Ledger>): string[] {
@@ -43,7 +45,9 @@ function warningsOf(cluster: Cluster<Ledger>): string[] {
   return warnings;
 }
 
-test('guests use and watch the nodes of the owner, in a directory whose path is too long for a socket', async () => {
+test('guests use and watch the nodes of the owner, in a directory whose path is too long for a socket', {
+  onlyReal: 'it checks the path and the mode of Unix sockets',
+}, async () => {
   const directory = join(temporaryDirectory(), 'long'.repeat(40));
   const both = await Promise.all([share(directory, { nodes: 3 }), share(directory, { nodes: 3 })]);
   const [guest, owner] = both.toSorted((one, other) => one.here.length - other.here.length) as typeof both;
@@ -84,7 +88,7 @@ test('the youngest guest takes over, and each command in flight is applied exact
   youngest.on('takeover', ({ nodes }) => events.push(`takeover ${nodes}`));
   older.on('node-unreachable', ({ node }) => node === 'a' && events.push('unreachable'));
   const actors = await older.spawn('visits', visits, { ...patient, argument: 7 });
-  const ids = freshIds(1_500);
+  const ids = freshIds(3_000);
   const callers = [older, youngest, script];
   let done = 0;
   await withOutstanding(ids, 60, async (id) => {
@@ -101,7 +105,7 @@ test('the youngest guest takes over, and each command in flight is applied exact
   await expect(script.propose('late', { timeoutMs: 300 })).rejects.toThrow(/no process serves the directory/);
   expect(script.status().nodes['a']?.role).toBe('unreachable');
   await share(directory, { nodes: 3 });
-  expect(await script.query('size', patient)).toBe(1_500);
+  expect(await script.query('size', patient)).toBe(3_000);
 });
 
 test('a change and a backup use the hand-over and the memory that only another guest has', async () => {
@@ -144,7 +148,7 @@ test('a change and a backup use the hand-over and the memory that only another g
   await eventually('the takeover', () => successor.here.length === 1);
   await expect(successor.reconfigure({ members: ['c'] })).rejects.toMatchObject({ code: 'ERR_DATA_LOST' });
 
-  await Cluster.restore(backup, { directory: restored });
+  await Cluster.restore(backup, platform.on({ directory: restored }));
   await share(restored, { nodes: ['b'] });
   await (await connect(restored)).spawn('visits', visits, { ...patient, memory });
   expect(loaded).toEqual([1, 2, 3]);
@@ -175,7 +179,9 @@ test('a leave step is repeated if its guest has gone before the nodes are remove
   expect(left).toEqual(['first', 'second']);
 });
 
-test('a takeover ignores a later change of a symbolic link', async () => {
+test('a takeover ignores a later change of a symbolic link', {
+  onlyReal: 'a World has no symbolic links',
+}, async () => {
   const base = temporaryDirectory();
   const link = join(base, 'link');
   for (const name of ['one', 'two']) mkdirSync(join(base, name));
@@ -201,7 +207,7 @@ test('a guest rejects invalid arguments as the owner does, and connect can be ab
   ];
   for (const call of calls) await expect(call()).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
   await owner.faults.kill('a');
-  await expect(Cluster.connect({ directory, signal: AbortSignal.timeout(300) })).rejects.toMatchObject({
+  await expect(connectCluster({ directory, signal: timeoutSignal(300) })).rejects.toMatchObject({
     code: 'ERR_ABORTED',
   });
 });
@@ -337,22 +343,24 @@ test('a guest stops when the directory holds another cluster', async () => {
   const first = await share(directory);
   const script = await connect(directory);
   await first.stop();
-  rmSync(directory, { recursive: true });
+  await platform.files.remove(directory);
   await share(directory);
   await eventually('it stops', () => script.stopped.aborted);
   await expect(script.propose('one')).rejects.toThrow(/was removed or replaced/);
 });
 
-test('the errors say what to do when the directory is not shared, or no cluster runs there', async () => {
+test('the errors say what to do when the directory is not shared, or no cluster runs there', {
+  onlyReal: 'the operating system rejects the path',
+}, async () => {
   const directory = temporaryDirectory();
   const noCluster = { code: 'ERR_NO_QUORUM', message: expect.stringContaining('shared: true') };
-  await expect(Cluster.connect({ directory, timeoutMs: 200 })).rejects.toMatchObject(noCluster);
-  await expect(Cluster.connect({ directory, signal: AbortSignal.timeout(50) })).rejects.toMatchObject({
+  await expect(connectCluster({ directory, timeoutMs: 200 })).rejects.toMatchObject(noCluster);
+  await expect(connectCluster({ directory, signal: timeoutSignal(50) })).rejects.toMatchObject({
     code: 'ERR_ABORTED',
   });
   const file = join(temporaryDirectory(), 'file');
   writeFileSync(file, '');
-  await expect(Cluster.connect({ directory: file, timeoutMs: 1_000 })).rejects.toThrow(/ENOTDIR/);
+  await expect(connectCluster({ directory: file, timeoutMs: 1_000 })).rejects.toThrow(/ENOTDIR/);
   await startLedger({ storage: { directory }, nodes: 1 });
   const inUse = { code: 'ERR_DIRECTORY_IN_USE', details: { option: 'storage.shared' } };
   await expect(startLedger({ storage: { directory } })).rejects.toMatchObject(inUse);

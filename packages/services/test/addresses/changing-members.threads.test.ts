@@ -1,15 +1,17 @@
 // @module-tag slow
 /** Members with addresses are exchanged while shards, files with one copy and `AvailableKv` are written. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { AvailableKv, Files, Kv } from '@quorate/services';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { patient, Site, spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
+import { test } from '../../../consensus/test/platforms/both-platforms.ts';
+import { platform } from '../../../consensus/test/platforms/test-platform.ts';
+import { sleep, untilPasses } from '../../../consensus/test/platforms/waiting.ts';
+
+const long = { timeout: 600_000 };
 
 const contentOf = (count: number): Buffer => Buffer.alloc(20_000, `${count} `);
 
-test('all members are exchanged under load, and can be stopped at once', {
-  timeout: 600_000,
-}, async (context) => {
+test('all members are exchanged under load, and can be stopped at once', long, async (context) => {
   const site = await Site.of(['a', 'b', 'c'], context);
   const founders = await Promise.all(['a', 'b', 'c'].map((name) => site.start(name)));
   // It knows only the founders, and has to find the new members when its shards move.
@@ -31,7 +33,7 @@ test('all members are exchanged under load, and can be stopped at once', {
   const members = ['d', 'e', 'f'];
   await Promise.all(members.map((name) => site.start(name, { nodes })));
   const writing = (async () => {
-    for (; isWriting; await sleep(250)) await write();
+    for (; isWriting; await sleep(platform.isSimulated ? 50 : 250)) await write();
   })();
 
   const phases = new Set<string>();
@@ -45,18 +47,22 @@ test('all members are exchanged under load, and can be stopped at once', {
   for (let count = 0; count < written; count++) {
     expect(await kv.get(`/${count}`, patient)).toMatchObject({ value: count });
     expect(contentOf(count).equals(await files.readFile(`/${count}`, patient))).toBe(true);
-    await expect
-      .poll(() => available.get(`/${count}`, patient), { timeout: patient.timeoutMs })
-      .toMatchObject({ values: [count] });
+    await untilPasses(
+      async () => expect(await available.get(`/${count}`, patient)).toMatchObject({ values: [count] }),
+      patient.timeoutMs,
+    );
   }
-  await expect
-    .poll(() => client.health(), { timeout: patient.timeoutMs })
-    .toMatchObject({ status: 'degraded', problems: [expect.stringContaining('written with replicas: 1')] });
+  await untilPasses(
+    async () =>
+      expect(await client.health()).toMatchObject({
+        status: 'degraded',
+        problems: [expect.stringContaining('written with replicas: 1')],
+      }),
+    patient.timeoutMs,
+  );
 });
 
-test('a dead member with the last copy of a file is removed only by force', {
-  timeout: 600_000,
-}, async (context) => {
+test('a dead member with the last copy of a file is removed only by force', long, async (context) => {
   const site = await Site.of(['a', 'b', 'c'], context);
   const [a, , c] = await Promise.all([site.start('a'), site.start('b'), site.start('c')]);
   await using files = await Files.open(a, { ...patient, replicas: 1, blockBytes: 1_024 });
@@ -76,7 +82,8 @@ test('a dead member with the last copy of a file is removed only by force', {
 });
 
 test('a change that was overtaken does not direct blocks to its own members', {
-  timeout: 600_000,
+  ...long,
+  realInCi: true,
 }, async (context) => {
   const site = await Site.of(['a', 'b'], context);
   const [a, b] = await Promise.all([site.start('a'), site.start('b')]);

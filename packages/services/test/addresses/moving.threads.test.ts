@@ -1,13 +1,14 @@
 // @module-tag slow
 /** The data of the services through a backup, a restore and a split, and through the loss of a majority. */
 import { createHash } from 'node:crypto';
-import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
-import { recover } from '@quorate/consensus/internal';
+import { recover, split } from '@quorate/consensus/internal';
 import { AvailableKv, Files, Kv, Locks } from '@quorate/services';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { patient, Site, until } from '../../../consensus/test/cluster/addresses/site.ts';
+import { test } from '../../../consensus/test/platforms/both-platforms.ts';
+import { platform } from '../../../consensus/test/platforms/test-platform.ts';
 
 const names = ['a', 'b', 'c'];
 const keys = Array.from({ length: 12 }, (_, at) => `key-${at}`);
@@ -45,8 +46,8 @@ test(
     const token = await tokenOf(client, 'lock');
     await stopAll([client, ...old.slice(0, 2)]);
 
-    await Cluster.restore(path('friday'), { directory: path('restored') });
-    await Cluster.split(path('restored'), path('out'));
+    await Cluster.restore(path('friday'), platform.on({ directory: path('restored') }));
+    await split(path('restored'), path('out'), platform.system);
     const [a] = await Promise.all([site.start('a', {}, 'out/a'), site.start('b', {}, 'out/b')]);
     await site.logged(/^\[out\/a\] a: no link to c .* expected cluster \S+, but reached cluster/);
     await stopAll(old);
@@ -88,11 +89,15 @@ test(
     await stopAll([b, c]);
     // A slow write leaves an extra copy, so the placement alone does not decide which blocks a lacks.
     const block = createHash('sha256').update('key-0').digest('hex');
-    for (const file of readdirSync(path('a'), { recursive: true, encoding: 'utf8' }))
-      if (file.endsWith(block)) rmSync(join(path('a'), file));
+    for (const file of platform.files.below(path('a')))
+      if (file.endsWith(block)) await platform.files.remove(file);
 
     const stateMachine = new URL('../../../consensus/test/cluster/machines/ledger.mjs', import.meta.url);
-    const plan = await recover(path('a'), path('new'), { stateMachine, confirm: async () => undefined });
+    const plan = await recover(
+      path('a'),
+      path('new'),
+      platform.on({ stateMachine, confirm: async () => undefined }),
+    );
     expect(plan).toMatchObject({ member: 'a', formerMembers: ['b', 'c'], lostGroups });
     expect(plan.lostFiles).toContain('/key-0');
     await expect(site.start('a')).rejects.toThrow(/was recovered into/);
@@ -105,8 +110,8 @@ test(
     await former.stop();
     await expect(site.start('b')).rejects.toMatchObject({ code: 'ERR_FOREIGN_DATA' });
 
-    renameSync(path('b'), path('b.old'));
-    rmSync(path('c'), { recursive: true });
+    await platform.files.rename(path('b'), path('b.old'));
+    await platform.files.remove(path('c'));
     const joiners = await Promise.all([site.start('b'), site.start('c')]);
     await survivor.reconfigure({ members: names }, patient);
     const [kv, files] = [await Kv.open(survivor, patient), await Files.open(survivor, patient)];
@@ -129,7 +134,10 @@ test(
   },
 );
 
-test('each service of a client that reaches no member says so at its deadline', long, async (context) => {
+test('each service of a client that reaches no member says so at its deadline', {
+  ...long,
+  realInCi: true,
+}, async (context) => {
   const site = await Site.of(['a'], context);
   const member = await site.start('a');
   const client = await site.connect();

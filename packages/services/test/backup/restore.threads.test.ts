@@ -1,28 +1,28 @@
 // @module-tag slow
-/** The services on a cluster that was restored, on real threads and disks. */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** The services on a cluster that was restored. */
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
 import { Files, Kv, Locks, Names } from '@quorate/services';
-import { afterAll, expect, test } from 'vitest';
+import { expect } from 'vitest';
+import { startCluster, temporaryDirectory } from '../../../consensus/test/cluster/running-cluster.ts';
+import { test } from '../../../consensus/test/platforms/both-platforms.ts';
+import { platform } from '../../../consensus/test/platforms/test-platform.ts';
 import { accounts, keepTransferring, openAccounts, total } from './bank.ts';
 
 const timeoutMs = 30_000;
-const root = mkdtempSync(join(tmpdir(), 'quorate-backup-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-let restores = 0;
 async function startRestored(backup: string, options: Partial<ClusterOptions> = {}): Promise<Cluster> {
-  const directory = join(root, `restored-${++restores}`);
-  await Cluster.restore(join(root, backup), { directory });
-  return Cluster.start({ storage: { directory }, ...options });
+  const directory = temporaryDirectory();
+  await Cluster.restore(backup, platform.on({ directory }));
+  return startCluster({ storage: { directory }, ...options });
 }
 
 test('a bank and its files, backed up from memory under load while a node dies, are whole', async () => {
+  const root = temporaryDirectory();
   const content = Buffer.from(Array.from({ length: 700_000 }, (_, at) => at % 251));
   {
-    await using cluster = await Cluster.start({ algorithm: 'multi-paxos', nodes: 4, storage: 'memory' });
+    await using cluster = await startCluster({ algorithm: 'multi-paxos', nodes: 4, storage: 'memory' });
     await using kv = await Kv.open(cluster, { shards: 4, timeoutMs });
     await using files = await Files.open(cluster, { timeoutMs });
     await files.writeFile('/large', content);
@@ -37,7 +37,7 @@ test('a bank and its files, backed up from memory under load while a node dies, 
     });
     await Promise.all(tellers);
   }
-  await using cluster = await startRestored('bank');
+  await using cluster = await startRestored(join(root, 'bank'));
   await using kv = await Kv.open(cluster, { timeoutMs });
   await using files = await Files.open(cluster, { timeoutMs });
   const read = (t: Pick<Kv, 'get'>) =>
@@ -50,6 +50,7 @@ test('a bank and its files, backed up from memory under load while a node dies, 
 });
 
 test('no token, lease, revision or cursor comes back, whichever backup is restored, and however often', async () => {
+  const root = temporaryDirectory();
   let highest = 0;
   let cursor: string | undefined;
   const use = async (cluster: Cluster): Promise<void> => {
@@ -70,7 +71,7 @@ test('no token, lease, revision or cursor comes back, whichever backup is restor
     highest = Math.max(...numbers, Number(lease.id));
   };
   {
-    await using cluster = await Cluster.start({ nodes: 1, storage: 'memory' });
+    await using cluster = await startCluster({ nodes: 1, storage: 'memory' });
     await cluster.backup(join(root, 'before the services'));
     await using kv = await Kv.open(cluster, { shards: 2, timeoutMs });
     await kv.put('key', 0, { timeoutMs });
@@ -78,22 +79,25 @@ test('no token, lease, revision or cursor comes back, whichever backup is restor
     await use(cluster);
   }
   for (const [at, backup] of ['used', 'used', 'of a restored one', 'before the services'].entries()) {
-    await using cluster = await startRestored(backup);
+    await using cluster = await startRestored(join(root, backup));
     if (at === 0) await cluster.backup(join(root, 'of a restored one'));
     await use(cluster);
   }
 });
 
-test('a backup of format 1, and a cluster that was restored from it, open', async () => {
+test('a backup of format 1, and a cluster that was restored from it, open', {
+  onlyReal: 'it opens stored fixtures',
+}, async () => {
+  const root = temporaryDirectory();
   const stored = join(import.meta.dirname, 'stored-data');
   const [fresh, kept] = [join(root, 'fresh'), join(root, 'kept')];
-  await Cluster.restore(join(stored, 'backup-1'), { directory: fresh, countFrom: 2 ** 50 });
+  await Cluster.restore(join(stored, 'backup-1'), platform.on({ directory: fresh, countFrom: 2 ** 50 }));
   cpSync(join(stored, 'restored-1'), kept, { recursive: true });
   for (const [directory, later] of [
     [fresh, undefined],
     [kept, 5],
   ] as const) {
-    await using cluster = await Cluster.start({ nodes: 1, storage: { directory } });
+    await using cluster = await startCluster({ nodes: 1, storage: { directory } });
     await using kv = await Kv.open(cluster, { timeoutMs });
     await using files = await Files.open(cluster, { replicas: 1, timeoutMs });
     const values = await Promise.all(
@@ -109,15 +113,16 @@ test('a backup of format 1, and a cluster that was restored from it, open', asyn
   }
 });
 
-test('a sequencer is accepted after a restore with the highest countFrom', async () => {
+test('a sequencer is accepted after a restore with the highest countFrom', { realInCi: true }, async () => {
+  const root = temporaryDirectory();
   {
-    await using cluster = await Cluster.start({ nodes: 1, storage: 'memory' });
+    await using cluster = await startCluster({ nodes: 1, storage: 'memory' });
     await using _names = await Names.open(cluster, { timeoutMs });
     await cluster.backup(join(root, 'names'), { timeoutMs });
   }
   const directory = join(root, 'restored-names');
-  await Cluster.restore(join(root, 'names'), { directory, countFrom: 2 ** 52 });
-  await using cluster = await Cluster.start({ storage: { directory } });
+  await Cluster.restore(join(root, 'names'), platform.on({ directory, countFrom: 2 ** 52 }));
+  await using cluster = await startCluster({ storage: { directory } });
   await using names = await Names.open(cluster, { timeoutMs });
   const { token, sequencer } = await names.lock('/primary', { timeoutMs });
   expect([token > 2 ** 52, await names.check(sequencer, { timeoutMs })]).toEqual([true, true]);

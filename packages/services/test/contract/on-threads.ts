@@ -1,4 +1,4 @@
-/** Runs a test of the contract on a cluster of real threads, in groups of its own, so that the next can use the cluster. */
+/** Runs a test of the contract on real or simulated threads, in groups of its own, so that the next can use the cluster. */
 import type { CallOptions, Cluster, GroupSource } from '@quorate/consensus';
 import { type Clock, CodedError, seededRandom } from '@quorate/core';
 import { servicesGroupName } from '@quorate/services';
@@ -100,6 +100,9 @@ class GatedClient implements TestClient {
     this.leaseSlackMs = cluster.leaseSlackMs;
     this.clock = {
       ...cluster.clock,
+      nowMs: () => cluster.clock.nowMs(),
+      wallMs: () => cluster.clock.wallMs(),
+      defer: (run) => cluster.clock.defer(run),
       after: (delayMs, run) => cluster.clock.after(delayMs, () => void this.#running.pass().then(run)),
     };
   }

@@ -6,8 +6,9 @@
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test, vi } from 'vitest';
+import { expect, vi } from 'vitest';
+import { test } from '../../platforms/both-platforms.ts';
+import { sleep } from '../../platforms/waiting.ts';
 import { type Member, patient, portOf, Site, spareAddress, until } from './site.ts';
 
 const long = { timeout: 600_000 };
@@ -26,7 +27,10 @@ function setHosts(site: Site, hosts: Readonly<Record<string, string>>): void {
 const reachesAll = (client: Member): Promise<void> =>
   until('all members are healthy', async () => (await client.health()).status === 'ok');
 
-test('all names get other IP addresses, and two of them resolve late', long, async (context) => {
+test('all names get other IP addresses, and two of them resolve late', {
+  ...long,
+  onlyReal: 'it resolves host names',
+}, async (context) => {
   const site = await Site.of(names, context);
   for (const name of names) site.nodes[name] = `${name}.invalid:${portOf(site.nodes[name] as string)}`;
   const startAll = () => Promise.all(names.map((here) => site.start(here, { stateMachine })));

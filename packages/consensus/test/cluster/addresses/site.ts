@@ -1,14 +1,12 @@
 /** Members with addresses on loopback, each a `Cluster` of its own in this process. Everything ends with the test. */
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, type ClusterOptions, type ConnectOptions } from '@quorate/consensus';
 import { newSecret } from '@quorate/core/internal';
-import type { TestContext } from 'vitest';
+import type { CaseContext } from '../../platforms/both-platforms.ts';
+import { platform } from '../../platforms/test-platform.ts';
+import { eventually } from '../../platforms/waiting.ts';
 import type { Ledger } from '../running-cluster.ts';
 
 /** Deadlines only end a test that hangs, so they allow for a machine that is overloaded. */
@@ -16,42 +14,24 @@ export const patient = { timeoutMs: 90_000 };
 
 export type Member = Cluster<Ledger>;
 
-const taken = new Set<number>();
-
-/** A free port below the range from which the system assigns them, so that it is not taken while its member is down. */
-export async function spareAddress(): Promise<string> {
-  for (;;) {
-    const port = randomInt(10_000, 20_000);
-    if (taken.has(port)) continue;
-    taken.add(port);
-    const server = createServer().listen(port, '127.0.0.1');
-    if (await once(server, 'listening').then(Boolean, () => false)) {
-      await once(server.close(), 'close');
-      return `127.0.0.1:${port}`;
-    }
-  }
-}
+export const spareAddress = (): Promise<string> => platform.spareAddress();
 
 export const portOf = (address: string): number => Number(address.split(':')[1]);
 
 export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const deadlineMs = performance.now() + patient.timeoutMs; !(await holds()); await sleep(20))
-    if (performance.now() > deadlineMs) throw new Error(`timed out waiting until ${what}`);
+  await eventually(what, holds, patient.timeoutMs);
 }
 
 export class Site {
   readonly secret = newSecret();
-  readonly folder = mkdtempSync(join(tmpdir(), 'quorate-addresses-'));
+  readonly folder = platform.files.newDirectory();
   readonly nodes: Record<string, string> = {};
   /** The log lines of all processes, each with the name of its directory. */
   readonly lines: string[] = [];
   readonly #started: Promise<Member>[] = [];
   readonly #relays: Relay[] = [];
 
-  static async of(
-    names: readonly string[],
-    { onTestFinished }: Pick<TestContext, 'onTestFinished'>,
-  ): Promise<Site> {
+  static async of(names: readonly string[], { onTestFinished }: CaseContext): Promise<Site> {
     const site = new Site();
     onTestFinished(() => site.#end(), patient.timeoutMs);
     for (const name of names) site.nodes[name] = await spareAddress();
@@ -60,18 +40,22 @@ export class Site {
 
   /** @param directory a name in the folder of this site */
   start(here: string, options: Partial<ClusterOptions> = {}, directory = here): Promise<Member> {
-    const started = Cluster.start<Ledger>({
-      stateMachine: new URL('../machines/ledger.mjs', import.meta.url),
-      storage: { directory: join(this.folder, directory) },
-      startTimeoutMs: patient.timeoutMs,
-      ...{ nodes: this.nodes, here, secret: this.secret, log: this.#log(directory), ...options },
-    });
+    const started = Cluster.start<Ledger>(
+      platform.on({
+        stateMachine: new URL('../machines/ledger.mjs', import.meta.url),
+        storage: { directory: join(this.folder, directory) },
+        startTimeoutMs: patient.timeoutMs,
+        ...{ nodes: this.nodes, here, secret: this.secret, log: this.#log(directory), ...options },
+      }),
+    );
     this.#started.push(started);
     return started;
   }
 
   connect(options: ConnectOptions = { nodes: this.nodes, secret: this.secret }): Promise<Member> {
-    const started = Cluster.connect<Ledger>({ ...patient, log: this.#log('client'), ...options });
+    const started = Cluster.connect<Ledger>(
+      platform.on({ ...patient, log: this.#log('client'), ...options }),
+    );
     this.#started.push(started);
     return started;
   }
@@ -98,11 +82,11 @@ export class Site {
   async #end(): Promise<void> {
     await Promise.allSettled(this.#started.map(async (started) => (await started).stop()));
     for (const relay of this.#relays) relay.close();
-    rmSync(this.folder, { recursive: true, force: true });
+    await platform.files.remove(this.folder);
   }
 }
 
-/** Passes connections on to a port, and can lose the bytes of either direction without closing anything. */
+/** Passes real connections on to a port, and can lose the bytes of either direction without closing anything. */
 export class Relay {
   readonly loses = { there: false, back: false };
   readonly #server = createServer((near) => this.#relay(near));
