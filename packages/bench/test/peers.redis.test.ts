@@ -26,6 +26,15 @@ test('both systems enqueue and complete jobs, and each row has the median of its
   }
 });
 
+test('waiting jobs all run at once in both systems, and their memory is reported', async () => {
+  const waiting = line.replace('jobs', 'waiting-jobs');
+  const { exit, result } = await startBench<PeersResult>(`${waiting} --repeat 1`).ended;
+  expect(exit).toEqual(cleanExit);
+  const perSecond = expect.toSatisfy((rate: number) => rate > 0 && rate < 8.1);
+  const row = { operation: 'wait', atOnce: 8, addedBytes: expect.any(Number), perSecond };
+  expect(result?.jobRows).toMatchObject([row, row]);
+});
+
 test('keys in Redis pass the same check, and it has no row for locks', async () => {
   const keys =
     'peers --algorithm raft --peer redis --clients 16 --keys 4 --cas 0.3 --duration 500ms --warm-up 100ms';

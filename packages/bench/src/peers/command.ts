@@ -37,7 +37,7 @@ import { type PeerConditions, peerTables } from './result.ts';
 interface PeersFlags extends OperationFlags {
   readonly algorithm: string[];
   readonly peer: (keyof typeof others)[];
-  readonly workload: (PeerWorkload | 'jobs')[];
+  readonly workload: (PeerWorkload | 'jobs' | 'waiting-jobs')[];
   readonly repeat: number;
   readonly clients: number[];
   readonly duration: number;
@@ -50,7 +50,11 @@ interface PeersFlags extends OperationFlags {
 const others = { etcd, 'on-etcd': quorateOnEtcd, nats, redis };
 const otherNames = Object.keys(others) as (keyof typeof others)[];
 
-const jobClientsDefault = [64, 1_024];
+const jobPlans = [
+  { workload: 'jobs', operation: 'enqueue', usualClients: [64, 1_024] },
+  { workload: 'jobs', operation: 'complete', usualClients: [64, 1_024] },
+  { workload: 'waiting-jobs', operation: 'wait', usualClients: [1_000] },
+] as const;
 
 /** For the progress bar: about how long a cluster takes to start and to stop. */
 const startMsUsual = 1_500;
@@ -80,6 +84,8 @@ Redis, which syncs every write on one server, needs:
 The workload jobs compares Quorate with BullMQ, whatever --peer says. It runs
 with 64 and 1,024 in flight unless --clients is given, and needs:
   apt install redis-server; npm install bullmq ioredis
+The workload waiting-jobs needs the same. It runs 1,000 tasks at once that each
+wait for a second, and also shows how much memory they add.
 
 With --cas, JetStream up to 2.9.20 can fail the check (nats-server #4320).
 
@@ -103,7 +109,7 @@ export const peersCommand = defineMeasurement({
       list(oneOf(otherNames)),
       otherNames.join(','),
     ),
-    workloadsOption([...peerWorkloads, 'jobs'], peerWorkloads.join(',')),
+    workloadsOption([...peerWorkloads, 'jobs', 'waiting-jobs'], peerWorkloads.join(',')),
     option('--clients <list>', 'operations in flight; one run per value', list(clientCount), '1,64,1024'),
     runDurationOption('4s'),
     warmUpOption(),
@@ -154,12 +160,17 @@ function planOf(flags: PeersFlags, command: Command) {
     verify: flags.verify,
   };
   const peers = [...flags.algorithm.map(quorateWith), ...flags.peer.map((name) => others[name])];
-  const workloads = flags.workload.filter((workload) => workload !== 'jobs');
+  const workloads = flags.workload.filter((workload) => workload !== 'jobs' && workload !== 'waiting-jobs');
   const options = { peers, workloads, clients: flags.clients, conditions };
+  const hasClients = command.getOptionValueSource('clients') !== 'default';
   const jobOptions = {
     ...conditions,
-    systems: flags.workload.includes('jobs') ? [...flags.algorithm.map(quorateJobsWith), bullmq] : [],
-    clients: command.getOptionValueSource('clients') === 'default' ? jobClientsDefault : flags.clients,
+    systems: [...flags.algorithm.map(quorateJobsWith), bullmq],
+    loads: jobPlans
+      .filter(({ workload }) => flags.workload.includes(workload))
+      .flatMap(({ operation, usualClients }) =>
+        (hasClients ? flags.clients : usualClients).map((clients) => ({ operation, clients })),
+      ),
   };
   const peerRunCount = plansOf(options).flat().length * flags.repeat;
   const runCount = peerRunCount + jobRunCount(jobOptions);

@@ -53,7 +53,7 @@ export type PeerRow = { readonly system: string; readonly workload: string; read
 export interface PeersResult extends ResultContext {
   readonly conditions: PeerConditions;
   readonly rows: readonly PeerRow[];
-  /** Only with the workload `jobs`. */
+  /** Only with the workloads `jobs` and `waiting-jobs`. */
   readonly jobRows?: readonly JobRow[];
 }
 

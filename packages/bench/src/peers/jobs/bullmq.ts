@@ -3,7 +3,7 @@
 import { CodedError, inTime, messageOf, systemClock } from '@quorate/core';
 import { loadClient } from '../client-packages.ts';
 import { findRedis, type RedisAddress, syncedByRedis, withRedis } from '../redis-server.ts';
-import type { JobLoad, JobSystem } from './job-system.ts';
+import type { JobSystem, QueueLoad } from './job-system.ts';
 
 /** The parts of the package that are used. It is optional, so the build does not depend on its declarations. */
 interface BullMq {
@@ -38,15 +38,13 @@ export const bullmq: JobSystem = {
 
 async function withClients<T>(
   connection: RedisAddress,
-  { operation, clients }: JobLoad,
+  { operation, clients, task = async () => null }: QueueLoad,
   work: (operate: () => Promise<unknown>) => Promise<T>,
 ): Promise<T> {
   const { Queue, Worker } = loadClient<BullMq>('bullmq');
   const queue = new Queue('peers', { connection });
   const worker =
-    operation === 'complete'
-      ? new Worker('peers', async () => null, { connection, concurrency: clients })
-      : undefined;
+    operation !== 'enqueue' ? new Worker('peers', task, { connection, concurrency: clients }) : undefined;
   const opened = worker === undefined ? [queue] : [queue, worker];
   // The worker emits this when Redis has stored the result. It is cheaper than `waitUntilFinished`.
   const waiting = new Map<number, () => void>();

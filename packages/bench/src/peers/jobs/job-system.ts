@@ -1,9 +1,11 @@
 /** A job queue that `peers --workload jobs` measures. */
 import type { Peer } from '../peer.ts';
 
-/** `enqueue` stores jobs while no worker runs. `complete` also waits until each has been run and its result stored. */
-export const jobOperations = ['enqueue', 'complete'] as const;
-export type JobOperation = (typeof jobOperations)[number];
+/**
+ * `enqueue` stores jobs while no worker runs. `complete` also waits until each has been run and its result stored.
+ * `wait` does the same with a task that waits for a second.
+ */
+export type JobOperation = 'enqueue' | 'complete' | 'wait';
 
 export interface JobLoad {
   readonly operation: JobOperation;
@@ -11,11 +13,18 @@ export interface JobLoad {
   readonly clients: number;
 }
 
+export interface QueueLoad extends JobLoad {
+  /** It runs on the event loop of this process, in place of the empty task. */
+  readonly task?: () => Promise<null>;
+}
+
 export interface JobSystem extends Pick<Peer, 'name' | 'acknowledgement' | 'find'> {
+  /** Only Quorate has one. */
+  readonly algorithm?: string;
   /** Starts a new queue that keeps its data in `directory`, and gives `work` a function that performs one operation. */
   withQueue<T>(
     directory: string,
-    load: JobLoad,
+    load: QueueLoad,
     work: (operate: () => Promise<unknown>) => Promise<T>,
   ): Promise<T>;
 }

@@ -1,37 +1,38 @@
 /** Gives each job queue the same work from this process. The systems take turns, each run on a new queue. */
 import { join } from 'node:path';
 import { CodedError, messageOf, systemClock } from '@quorate/core';
+import { withProcess } from '../../called-process.ts';
 import { isInterrupted, withTemporaryDirectory } from '../../cleanup.ts';
 import { closedLoop } from '../../load/loops.ts';
 import type { Workload } from '../../load/workload.ts';
 import { figuresOf, measureLoad } from '../../measurement/measure-load.ts';
 import { inOrderOfRound, median } from '../../measurement/samples.ts';
 import type { OnProgress } from '../../progress.ts';
-import { type JobLoad, type JobSystem, jobOperations } from './job-system.ts';
+import type { JobLoad, JobSystem } from './job-system.ts';
 import type { JobRow, JobRun } from './result.ts';
+import type { WaitingRequests } from './waiting-process.ts';
 
 export interface JobsOptions {
   readonly systems: readonly JobSystem[];
-  readonly clients: readonly number[];
+  readonly loads: readonly JobLoad[];
   readonly repeat: number;
   readonly warmUpMs: number;
   readonly durationMs: number;
 }
 
-export function jobRunCount({ systems, clients, repeat }: JobsOptions): number {
-  return jobOperations.length * clients.length * systems.length * repeat;
+export function jobRunCount({ systems, loads, repeat }: JobsOptions): number {
+  return loads.length * systems.length * repeat;
 }
 
 /** A system that is missing or fails has a row that says so, and the others run. */
 export async function measureJobs(options: JobsOptions, onProgress: OnProgress): Promise<JobRow[]> {
+  if (options.loads.length === 0) return [];
   const found = await Promise.all(
     options.systems.map(async (system) => ({ system, status: await system.find() })),
   );
   const rows: JobRow[] = [];
   let done = 0;
-  for (const load of jobOperations.flatMap((operation) =>
-    options.clients.map((clients) => ({ operation, clients })),
-  )) {
+  for (const load of options.loads) {
     const series = found.map((one) => ({ ...one, runs: [] as (JobRun | CodedError)[] }));
     for (let round = 0; round < options.repeat; round++) {
       for (const { system, status, runs } of inOrderOfRound(series, round)) {
@@ -56,8 +57,9 @@ function summaryOf(
     if (outcome instanceof CodedError) return { failure: outcome.message };
     runs.push(outcome);
   }
-  const of = (figure: keyof JobRun): number => median(runs.map((run) => run[figure]));
-  return { perSecond: of('perSecond'), p50Ms: of('p50Ms'), p99Ms: of('p99Ms'), runs };
+  const of = (figure: keyof JobRun): number => median(runs.map((run) => run[figure] ?? 0));
+  const ofWaiting = runs[0]?.atOnce !== undefined && { atOnce: of('atOnce'), addedBytes: of('addedBytes') };
+  return { perSecond: of('perSecond'), p50Ms: of('p50Ms'), p99Ms: of('p99Ms'), ...ofWaiting, runs };
 }
 
 async function runOnce(system: JobSystem, load: JobLoad, options: JobsOptions): Promise<JobRun | CodedError> {
@@ -65,12 +67,27 @@ async function runOnce(system: JobSystem, load: JobLoad, options: JobsOptions): 
   if (isInterrupted()) throw new CodedError('ERR_ABORTED', 'interrupted');
   try {
     return await withTemporaryDirectory('peers', (directory) =>
-      system.withQueue(join(directory, 'queue'), load, (operate) => measure(operate, load.clients, options)),
+      load.operation === 'wait'
+        ? measureWaiting(system, join(directory, 'queue'), load, options)
+        : system.withQueue(join(directory, 'queue'), load, (operate) =>
+            measure(operate, load.clients, options),
+          ),
     );
   } catch (error) {
     if (!(error instanceof CodedError) || isInterrupted()) throw error;
     return error;
   }
+}
+
+function measureWaiting(
+  { algorithm }: JobSystem,
+  directory: string,
+  { clients }: JobLoad,
+  { warmUpMs, durationMs }: JobsOptions,
+): Promise<JobRun> {
+  return withProcess<WaitingRequests, JobRun>(new URL('./waiting-process.js', import.meta.url), (child) =>
+    child.ask('measure', { algorithm, directory, clients, warmUpMs, durationMs }),
+  );
 }
 
 /** @throws CodedError if an operation fails, because the rate of the others would mislead */

@@ -4,12 +4,16 @@ import { absent, showCount, showMs } from '../../report/figures.ts';
 import { wrapped } from '../../terminal/lines.ts';
 import { type Column, figure, renderTable } from '../../terminal/table.ts';
 import { type Acknowledgement, systemColumn } from '../peer.ts';
-import { type JobLoad, type JobOperation, jobOperations } from './job-system.ts';
+import type { JobLoad, JobOperation } from './job-system.ts';
 
 export interface JobRun {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
+  /** Only for `wait`: the most tasks that ran at the same time. */
+  readonly atOnce?: number;
+  /** Only for `wait`: by how much the resident memory of the process grew at most. That excludes Redis. */
+  readonly addedBytes?: number;
 }
 
 /** The medians of its runs. */
@@ -25,13 +29,15 @@ export type JobRow = JobLoad & { readonly system: string } & (
 const titles: Readonly<Record<JobOperation, string>> = {
   enqueue: 'jobs, enqueue: acknowledged when the job is stored; no worker runs',
   complete: 'jobs, complete: acknowledged when the job has run and its result is stored',
+  wait: 'jobs, wait: each waits for a second; added MB excludes the Redis server',
 };
 
-const difference = `Quorate keeps three replicas in this process, and runs each job in a thread.
+const difference = `Quorate keeps three replicas in this process, and runs each job in a thread,
+except that waiting jobs run with threads: false.
 BullMQ has one Redis process, and runs each job in the calling thread.`;
 
 export function jobTables(rows: readonly JobRow[], repeat: number): string {
-  const tables = jobOperations.map(
+  const tables = [...new Set(rows.map((row) => row.operation))].map(
     (operation) => `${titles[operation]}\n${tableOf(rows.filter((row) => row.operation === operation))}`,
   );
   const notes = rows.map((row) =>
@@ -55,6 +61,10 @@ function tableOf(rows: readonly JobRow[]): string {
   const measured = (head: string, show: (figures: JobFigures) => string): Column<JobRow> =>
     figure(head, (row) => ('runs' in row ? show(row) : absent));
   const rate = (perSecond: number): string => showCount(Math.round(perSecond));
+  const ofWaiting = [
+    measured('at\nonce', ({ atOnce = 0 }) => showCount(atOnce)),
+    measured('added\nMB', ({ addedBytes = 0 }) => showCount(Math.round(addedBytes / 1e6))),
+  ];
   return renderTable<JobRow>(
     [systemColumn, figure('in\nflight', ({ clients }) => showCount(clients))],
     [
@@ -65,6 +75,7 @@ function tableOf(rows: readonly JobRow[]): string {
       }),
       measured('p50\nms', ({ p50Ms }) => showMs(p50Ms)),
       measured('p99\nms', ({ p99Ms }) => showMs(p99Ms)),
+      ...(rows[0]?.operation === 'wait' ? ofWaiting : []),
     ],
     rows,
   );
