@@ -189,3 +189,20 @@ tests:
             exp_annotations:
               summary: A message keeps failing. Run "quorate actors order".
               runbook: a-stuck-message
+
+  - name: a job waits for its retries, fails, and is retried by an operator
+    interval: 1m
+    input_series:
+      - { series: 'quorate_jobs{job="quorate",instance="a",queue="mail",state="delayed"}', values: 1x5 0x20 }
+      - { series: 'quorate_jobs{job="quorate",instance="a",queue="mail",state="failed"}', values: 0x5 1x9 0x10 }
+      - { series: 'quorate_jobs{job="quorate",instance="b",queue="mail",state="failed"}', values: 0x5 1x9 0x10 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: QuorateJobsFailed }
+      - eval_time: 7m
+        alertname: QuorateJobsFailed
+        exp_alerts:
+          - exp_labels: { job: quorate, queue: mail, severity: warning }
+            exp_annotations:
+              summary: Jobs of the queue mail have failed, and are not retried any more.
+              runbook: failed-jobs
+      - { eval_time: 20m, alertname: QuorateJobsFailed }

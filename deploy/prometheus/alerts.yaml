@@ -122,3 +122,11 @@ groups:
         annotations:
           summary: 'A message keeps failing. Run "quorate actors {{ $labels.definition }}".'
           runbook: a-stuck-message
+
+      - alert: QuorateJobsFailed
+        # It fires at once, because a failed job can be retried only while it is kept, by default for an hour.
+        expr: max by (job, queue) (quorate_jobs{state="failed"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs of the queue {{ $labels.queue }} have failed, and are not retried any more."
+          runbook: failed-jobs
