@@ -12,6 +12,7 @@ import { CodedError, type ErrorData, errorToData, hasCode } from '../coded-error
 import { assertNever, invariant } from '../invariant.ts';
 import { type ActorContextHost, contextFor, type Letter } from './actor-context.ts';
 import { addressOf, nobody } from './address.ts';
+import type { BusyMember } from './ask-table.ts';
 import { currentScope, inNeutralScope } from './async-scope.ts';
 import type { ActorDefinition, Behavior, Signal, SpawnOptions } from './behavior.ts';
 import { Cleanup } from './cleanup.ts';
@@ -47,6 +48,8 @@ export interface CellHost extends ActorContextHost<Cell> {
 export interface Dispatcher {
   readonly hasRoom: boolean;
   dispatch(letter: Letter, work: Work): void;
+  /** @internal The member that handles `letter`, or else the one with the oldest message in progress. */
+  memberHoldingUp(letter: Letter): BusyMember | undefined;
 }
 
 /** Whether a member of a pool is started with the pool, or again with its node. */
@@ -207,7 +210,8 @@ export class Cell {
   }
 
   get #mayTakeLetter(): boolean {
-    return this.mailbox.depth > 0 && (this.dispatcher === undefined || this.dispatcher.hasRoom);
+    if (this.mailbox.depth === 0 || this.#life?.pendingFailure !== undefined) return false;
+    return this.dispatcher === undefined || this.dispatcher.hasRoom;
   }
 
   #mayRunTimer(life: Life): boolean {
@@ -240,7 +244,10 @@ export class Cell {
       this.#turnAway(letter);
       return undefined;
     }
-    if (letter.pooled !== undefined && this.state !== 'running') {
+    if (
+      letter.pooled !== undefined &&
+      (this.state !== 'running' || this.#life?.pendingFailure !== undefined)
+    ) {
       this.#returnToPool(letter);
       return undefined;
     }
@@ -426,12 +433,22 @@ export class Cell {
 
   /** Another member may take the message, and the pool leaves this one alone until its restart is due. */
   #returnToPool(letter: Letter): void {
-    const details = { backInMs: Math.max(0, (this.#backOff?.dueMs ?? 0) - this.#host.clock.nowMs()) };
+    const details =
+      this.#life?.pendingFailure !== undefined
+        ? { backInMs: this.#host.stopTimeoutMs, isFinishing: true }
+        : { backInMs: Math.max(0, (this.#backOff?.dueMs ?? 0) - this.#host.clock.nowMs()) };
     this.#host.refuse(letter, this.name, {
       code: 'ERR_DEAD_LETTER',
       message: `actor ${this.name} is restarting`,
       details,
     });
+  }
+
+  #returnAllToPool(): void {
+    // A member that is stopping has to handle them itself, because its pool may be stopping too.
+    if (this.#hasPool && !this.isEnding)
+      for (const letter of this.mailbox.takeAll(({ pooled }) => pooled !== undefined))
+        this.#returnToPool(letter);
   }
 
   #run(life: Life, behavior: Behavior<unknown, unknown>): void {
@@ -514,8 +531,8 @@ export class Cell {
       const wasStashed = resources.current === undefined;
       resources.current = undefined;
       if (life !== this.#life) this.#failIn(life, error);
-      else if (wasStashed) this.#threwAfterStash(letter, error);
-      else this.#threw(letter, error);
+      else if (wasStashed) this.#threwAfterStash(life, letter, error);
+      else this.#threw(life, letter, error);
       return;
     }
     // Otherwise it was stashed, and gets its reply when it is handled again; or the life has ended and answered it.
@@ -525,9 +542,9 @@ export class Cell {
       if (isOpen) this.#answer(letter, answer);
     } else if (isOpen) {
       const resolved = (value: unknown): void => this.#answer(letter, value);
-      this.#await(life, letter, false, answer, resolved, (error) => this.#threw(letter, error));
+      this.#await(life, letter, false, answer, resolved, (error) => this.#threw(life, letter, error));
     } else {
-      const rejected = (error: unknown): void => this.#threwAfterStash(letter, error);
+      const rejected = (error: unknown): void => this.#threwAfterStash(life, letter, error);
       this.#await(life, undefined, false, answer, () => {}, rejected);
     }
   }
@@ -562,6 +579,7 @@ export class Cell {
   #settled(life: Life, work: Work | undefined, then: (outcome: unknown) => void, outcome: unknown): boolean {
     if (work === undefined || !life.inProgress.end(work)) return false;
     then(outcome);
+    if (life.pendingFailure !== undefined && !life.inProgress.hasLetters) this.#failAtLast(life);
     if (this.isEnding && !this.mailbox.hasTasks) this.#continueStop();
     this.wake();
     return true;
@@ -571,7 +589,7 @@ export class Cell {
    * A coded error is the answer to an ask, and rejects the tell of a guest, which must not be able to fail an actor by
    * leaving out the ask. Any other error is a failure of the actor.
    */
-  #threw(letter: Letter, error: unknown): void {
+  #threw(life: Life, letter: Letter, error: unknown): void {
     const { data, isCoded } = errorOfHandler(
       this.#address,
       error,
@@ -585,17 +603,39 @@ export class Cell {
     }
     if (isAsk) this.#host.refuse(letter, this.name, data);
     else this.#answer(letter, undefined);
-    // One bad message says nothing about the next, so it must not cost a pool its member.
-    if (this.#membership !== undefined) this.#supervisor.forget();
-    this.#fail(error);
+    if (this.#membership === undefined) this.#fail(error);
+    else if (life.pendingFailure === undefined) this.#failAfterOthers(life, error);
+    else if (!isAsk) this.#reportFurther(error);
+  }
+
+  /** One bad message says nothing about the others, so it must cost a pool neither them nor its member. */
+  #failAfterOthers(life: Life, error: unknown): void {
+    this.#supervisor.forget();
+    if (!life.inProgress.hasLetters) return this.#fail(error);
+    const { clock, stopTimeoutMs } = this.#host;
+    life.pendingFailure = { error, deadline: clock.after(stopTimeoutMs, () => this.#failAtLast(life)) };
+    this.#returnAllToPool();
+  }
+
+  #failAtLast(life: Life): void {
+    const failure = life.pendingFailure;
+    if (failure === undefined || life !== this.#life) return;
+    life.pendingFailure = undefined;
+    failure.deadline.cancel();
+    this.#fail(failure.error);
+  }
+
+  /** A life ends with at most one error, so no event carries the others. */
+  #reportFurther(error: unknown): void {
+    this.#host.log.error(`a handler of actor ${this.#address} failed`, { error: errorToData(error) });
   }
 
   /** A message that still waits is withdrawn, or it would be handled after its sender was told of the error. */
-  #threwAfterStash(letter: Letter, error: unknown): void {
-    const stashed = this.#life?.resources.stashed ?? [];
+  #threwAfterStash(life: Life, letter: Letter, error: unknown): void {
+    const { stashed } = life.resources;
     const at = stashed.lastIndexOf(letter);
     if (at >= 0) stashed.splice(at, 1);
-    if (at >= 0 || this.mailbox.withdraw(letter)) this.#threw(letter, error);
+    if (at >= 0 || this.mailbox.withdraw(letter)) this.#threw(life, letter, error);
     else this.#fail(error);
   }
 
@@ -626,10 +666,7 @@ export class Cell {
           timer: clock.after(verdict.afterMs, () => void this.#restart()),
           dueMs: clock.nowMs() + verdict.afterMs,
         };
-        // A member that is stopping has to handle them itself, because its pool may be stopping too.
-        if (this.#hasPool && !this.isEnding)
-          for (const letter of this.mailbox.takeAll(({ pooled }) => pooled !== undefined))
-            this.#returnToPool(letter);
+        this.#returnAllToPool();
         this.#host.restarting(this, error);
         break;
       case 'stop':
@@ -669,6 +706,7 @@ export class Cell {
     this.#stop?.lifeEnded();
     for (const child of [...this.children]) child.end('stopped', undefined);
     if (life === undefined) return;
+    if (life.pendingFailure !== undefined) this.#reportFurther(life.pendingFailure.error);
     const { interrupted, stashed } = life.end();
     this.mailbox.putBack(stashed);
     let error: ErrorData | undefined;

@@ -14,6 +14,20 @@ import { type AskOptions, askTimeoutMs } from './actor-ref.ts';
 import { asFailedAsk } from './handler-errors.ts';
 import { ShortLived } from './short-lived.ts';
 
+/** A member of a pool, and how long it has had one of its messages. */
+export interface BusyMember {
+  readonly member: string;
+  readonly node: NodeId;
+  readonly ageMs: number;
+}
+
+/** An ask of a pool on this node. */
+interface PooledAsk {
+  /** Takes the message back if it still waits in the queue. */
+  withdraw(): boolean;
+  heldUpBy(): BusyMember | undefined;
+}
+
 interface PendingAsk {
   readonly id: number;
   readonly node: NodeId;
@@ -24,8 +38,7 @@ interface PendingAsk {
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: unknown) => void;
   readonly release: (() => void) | undefined;
-  /** Takes the message back if it still waits in the queue of a pool. */
-  withdraw: (() => boolean) | undefined;
+  pooled: PooledAsk | undefined;
 }
 
 /** The shortest interval between two scans of the table. */
@@ -57,7 +70,7 @@ export class AskTable {
   open(
     to: { readonly node: NodeId; readonly address: string },
     options: Partial<AskOptions>,
-    send: (ask: number) => (() => boolean) | undefined,
+    send: (ask: number) => PooledAsk | undefined,
     movedAtMs?: () => number,
   ): Promise<unknown> {
     if (typeof options !== 'object' || options === null) {
@@ -92,12 +105,12 @@ export class AskTable {
         resolve,
         reject,
         release,
-        withdraw: undefined,
+        pooled: undefined,
       };
       this.#pending.add(pending);
       this.#sweepBy(deadlineMs);
       try {
-        pending.withdraw = send(ask);
+        pending.pooled = send(ask);
       } catch (error) {
         this.fail(ask, to.node, error);
       }
@@ -121,7 +134,7 @@ export class AskTable {
       resolve,
       reject,
       release: undefined,
-      withdraw: undefined,
+      pooled: undefined,
     });
     return this.#lastId;
   }
@@ -165,7 +178,7 @@ export class AskTable {
       const pending = this.#pending.get(ask);
       if (pending === undefined) return;
       const { node, address } = pending;
-      const error = pending.withdraw?.()
+      const error = pending.pooled?.withdraw()
         ? abortedBy(signal, `ask of ${address}: aborted before a member of the pool took it`)
         : new CodedError('ERR_OUTCOME_UNKNOWN', `ask of ${address}: aborted while it was in flight`);
       this.fail(ask, node, error);
@@ -192,17 +205,20 @@ export class AskTable {
     for (const pending of this.#pending.all()) {
       if (pending.movedAtMs !== undefined && pending.deadlineMs <= handledUntilMs)
         pending.deadlineMs = pending.movedAtMs() + pending.timeoutMs;
-      const { node, address, deadlineMs, timeoutMs } = pending;
-      if (deadlineMs > handledUntilMs) {
-        nextMs = Math.min(nextMs, deadlineMs);
-        continue;
-      }
-      const [code, problem] = pending.withdraw?.()
-        ? (['ERR_OVERLOADED', 'no member of the pool became free'] as const)
-        : (['ERR_ASK_TIMEOUT', 'no answer'] as const);
-      const line = `ask of ${address}: ${problem} within ${timeoutMs} ms`;
-      this.fail(pending.id, node, new CodedError(code, line, { address, timeoutMs }));
+      if (pending.deadlineMs > handledUntilMs) nextMs = Math.min(nextMs, pending.deadlineMs);
+      else this.fail(pending.id, pending.node, expire(pending));
     }
     if (this.#pending.size > 0) this.#sweepBy(nextMs);
   }
+}
+
+/** Withdraws an ask whose deadline has passed, if that is possible, and returns its error. */
+function expire({ address, timeoutMs, pooled }: PendingAsk): CodedError {
+  const busy = pooled?.heldUpBy();
+  const [code, problem, which] = pooled?.withdraw()
+    ? (['ERR_OVERLOADED', 'no member of the pool became free', 'the oldest message'] as const)
+    : (['ERR_ASK_TIMEOUT', 'no answer', 'the message'] as const);
+  const note = busy === undefined ? '' : `; ${busy.member} has had ${which} for ${busy.ageMs} ms`;
+  const line = `ask of ${address}: ${problem} within ${timeoutMs} ms${note}`;
+  return new CodedError(code, line, { address, timeoutMs, ...busy });
 }

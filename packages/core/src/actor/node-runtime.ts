@@ -304,7 +304,11 @@ export class NodeRuntime implements Courier, CellHost {
         if (to.node !== this.node) return void this.#post(to, [kinds.ask, to.name, from, ask, message]);
         const letter = this.#localLetter(from, to.name, ask, message);
         const cell = this.#arrivals.deliver(to.name, letter);
-        return cell?.dispatcher === undefined ? undefined : () => cell.withdraw(letter);
+        if (cell?.dispatcher === undefined) return undefined;
+        return {
+          withdraw: () => cell.withdraw(letter),
+          heldUpBy: () => cell.dispatcher?.memberHoldingUp(letter),
+        };
       },
       movedAtMs,
     );

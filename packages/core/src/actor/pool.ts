@@ -10,6 +10,7 @@ import { CodedError, errorToData, hasCode } from '../coded-error.ts';
 import type { Cell, Dispatcher } from './actor-cell.ts';
 import type { Letter } from './actor-context.ts';
 import { addressOf } from './address.ts';
+import type { BusyMember } from './ask-table.ts';
 import type { SpawnOptions } from './behavior.ts';
 import type { DeadLetter } from './dead-letter.ts';
 import type { NodeRuntime } from './node-runtime.ts';
@@ -33,7 +34,10 @@ interface Member {
   missingIn: number | undefined;
   /** Set while the actor is restarting. */
   pause: Timer | undefined;
-  inProgress: number;
+  /** Whether its restart waits for its other messages, so that the pause ends with the last of them. */
+  isFinishing: boolean;
+  /** When it was given each message, the oldest first. */
+  readonly inProgress: Map<Letter, number>;
 }
 
 const reasonsByCode: Readonly<Record<string, DeadLetter['reason']>> = {
@@ -67,7 +71,8 @@ export class Pool implements Dispatcher {
       state: 'returning',
       missingIn: undefined,
       pause: undefined,
-      inProgress: 0,
+      isFinishing: false,
+      inProgress: new Map(),
     }));
     this.#concurrency = concurrency;
     this.#stateOf = stateOf;
@@ -98,31 +103,53 @@ export class Pool implements Dispatcher {
     }
     this.#first = (this.#members.indexOf(member) + 1) % this.#members.length;
     const incarnation = member.state as number;
-    member.inProgress++;
+    member.inProgress.set(letter, this.#runtime.clock.nowMs());
     this.#runtime.forward(
       letter,
       { node: member.node, name: this.#cell.name },
       (value) => {
-        member.inProgress--;
+        this.#free(member, letter);
         if (this.#cell.finish(work) && letter.ask !== 0) this.#runtime.answer(letter, this.#cell.name, value);
       },
       (error) => {
-        member.inProgress--;
+        this.#free(member, letter);
         if (!hasCode(error, 'ERR_DEAD_LETTER')) return this.#fail(letter, work, error);
         // Only the runtime gives this code, so no handler has begun, and another member can take the message.
-        const { backInMs } = (error as CodedError).details;
-        if (typeof backInMs === 'number') this.#pause(member, backInMs);
+        const { backInMs, isFinishing } = (error as CodedError).details;
+        if (typeof backInMs === 'number') this.#pause(member, backInMs, isFinishing === true);
         else member.missingIn = incarnation;
         if (!this.#runtime.isAwaited(letter) || !this.#cell.putBack(work)) this.#fail(letter, work, error);
       },
     );
   }
 
-  #pause(member: Member, backInMs: number): void {
+  memberHoldingUp(letter: Letter): BusyMember | undefined {
+    const nowMs = this.#runtime.clock.nowMs();
+    let oldest: BusyMember | undefined;
+    for (const { node, inProgress } of this.#members) {
+      const sinceMs = inProgress.get(letter) ?? inProgress.values().next().value;
+      if (sinceMs === undefined) continue;
+      const busy = { member: addressOf(node, this.#cell.name), node, ageMs: Math.round(nowMs - sinceMs) };
+      if (inProgress.has(letter)) return busy;
+      if (oldest === undefined || busy.ageMs > oldest.ageMs) oldest = busy;
+    }
+    return oldest;
+  }
+
+  #free(member: Member, letter: Letter): void {
+    member.inProgress.delete(letter);
+    if (member.isFinishing && member.inProgress.size === 0) this.#pause(member, 0, false);
+  }
+
+  #pause(member: Member, backInMs: number, isFinishing: boolean): void {
+    // The member may be finishing messages that it got directly, of whose end the pool does not learn.
+    if (isFinishing && member.inProgress.size === 0) return this.#pause(member, 0, false);
+    member.isFinishing = isFinishing;
     member.pause?.cancel();
     if (this.#cell.state === 'stopped') return;
     member.pause = this.#runtime.clock.after(Math.max(pauseMsMin, backInMs), () => {
       member.pause = undefined;
+      member.isFinishing = false;
       this.#cell.wake();
     });
   }
@@ -142,7 +169,7 @@ export class Pool implements Dispatcher {
       const member = members[(this.#first + step) % members.length] as Member;
       const isUp =
         typeof member.state === 'number' && member.state !== member.missingIn && member.pause === undefined;
-      if (isUp && member.inProgress < (freest?.inProgress ?? this.#concurrency)) freest = member;
+      if (isUp && member.inProgress.size < (freest?.inProgress.size ?? this.#concurrency)) freest = member;
     }
     return freest;
   }

@@ -98,6 +98,75 @@ test('a member restarts after any number of bad messages, and an actor on anothe
     expect(await client.ask({ id: 0, next: pool.address })).toBe('b');
   }));
 
+test.for(['ask', 'tell'] as const)(
+  'a bad %s fails only itself, and its member restarts after the others',
+  (send) =>
+    run({}, async (system, { steps, errors }) => {
+      const pool = await system.pool<Job, string>('worker', url, { nodes: ['a'], concurrency: 3 });
+      const bad = [10, 20].map((ms, id) =>
+        pool[send]({ id, ms, does: 'throw' })?.catch(({ message }) => message),
+      );
+      const good = [2, 3].map((id) => pool.ask({ id, ms: 300 }, { timeoutMs: 700 }));
+      expect(await Promise.all(good)).toEqual(['a', 'a']);
+      expect(steps).toEqual(['+0', '+1', '+2', '-2', 'a/worker stopped', '+3', '-3']);
+      if (send === 'ask') expect(await Promise.all(bad)).toEqual(['a bad page', 'a bad page']);
+      expect(errors.filter((line) => line.includes('a handler of'))).toHaveLength(send === 'ask' ? 0 : 1);
+    }),
+);
+
+test('a member that has failed keeps its timers and children for the other messages', async () => {
+  const member = defineActor<string, string>((context) => {
+    const child = context.spawn(defineActor<string, string>(() => ({ receive: (page) => page })));
+    return {
+      receive(page) {
+        if (page === 'bad') throw new Error('a bad page');
+        return new Promise<void>((resolve) => context.timers.after(100, resolve)).then(() => child.ask(page));
+      },
+    };
+  });
+  await simulateActors(
+    { nodes: ['a'], log: silentLog, seed: 1, modules: { [url]: member } },
+    async (system) => {
+      const pool = await system.pool('worker', url, { concurrency: 3 });
+      const outcomes = await Promise.all(['first', 'bad', 'last'].map((page) => outcomeOf(pool.ask(page))));
+      expect(outcomes).toEqual(['first', 'ERR_ACTOR_FAILED', 'last']);
+    },
+  );
+});
+
+test.for([
+  ['for at most stopTimeoutMs', {}, 'a'],
+  ['only if its pool has no policy of its own', { restart }, 'ERR_ACTOR_FAILED'],
+] as const)('a member that has failed waits %s', ([, options, ofQuick]) =>
+  run({ stopTimeoutMs: 1_000 }, async (system) => {
+    const pool = await system.pool<Job, string>('worker', url, { nodes: ['a'], concurrency: 3, ...options });
+    const jobs: Job[] = [{ id: 0, does: 'throw' }, { id: 1, ms: 500 }, { id: 2, ms: 1_500 }, { id: 3 }];
+    const outcomes = await Promise.all(jobs.map((job) => outcomeOf(pool.ask(job))));
+    expect(outcomes).toEqual(['ERR_ACTOR_FAILED', ofQuick, 'ERR_ACTOR_FAILED', 'a']);
+  }),
+);
+
+test('a timeout names the member that hangs, and a restart of its node frees the slot', () =>
+  run({}, async (system, { sleep }) => {
+    const pool = await system.pool<Job, string>('worker', url);
+    const hang = (id: number) =>
+      pool.ask({ id, ms: 3_600_000 }, { timeoutMs: 1_000 }).catch((error) => error);
+    const naming = (code: string, node: string, ageMs: number) => ({
+      code,
+      message: expect.stringContaining(`${node}/worker has had`),
+      details: { member: `${node}/worker`, node, ageMs: expect.closeTo(ageMs, -2) },
+    });
+    await pool.ask({ id: 0 });
+    expect(await hang(1)).toMatchObject(naming('ERR_ASK_TIMEOUT', 'b', 1_000));
+    expect(await hang(2)).toMatchObject(naming('ERR_ASK_TIMEOUT', 'a', 1_000));
+    await sleep(60_000);
+    const error = await hang(3);
+    expect(error).toMatchObject(naming('ERR_OVERLOADED', 'b', 63_000));
+    const { node, ageMs } = error.details;
+    if (ageMs > 60_000) await system.restart(node);
+    expect(await pool.ask({ id: 4 })).toBe('b');
+  }));
+
 test('when no member can return, asks fail at once, until a node is restarted', () =>
   run({ restart }, async (system, { lost, sleep }) => {
     const pool = await system.pool<Job, string>('worker', url);
