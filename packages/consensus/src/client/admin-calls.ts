@@ -1,5 +1,6 @@
 /** The calls to a group's leader that need no session: epoch changes, leadership transfers, barriers and the catalog. */
 import { type Clock, CodedError, invariant, type NodeId, onAbort } from '@quorate/core';
+import { withCaller } from '@quorate/core/internal';
 import { typesQuestion } from '../format/earlier-releases.ts';
 import type { GroupId, NamedGroup, WantedGroup } from '../format/group-catalog.ts';
 import type { EpochChange, MemberStatus } from '../format/message.ts';
@@ -153,7 +154,7 @@ export class AdminCalls {
   ): Promise<unknown> {
     return waitFor(undefined, options, this.#parts.clock.nowMs(), (call) => {
       const stopError = this.#parts.stopError();
-      if (stopError !== undefined) throw stopError;
+      if (stopError !== undefined) throw withCaller(stopError);
       const { signal } = call;
       if (signal !== undefined) {
         call.unwatch = onAbort(signal, () =>

@@ -1,6 +1,6 @@
 /** `release`, `revoke` and `close` always start. The caller's signal and deadline limit only the wait for them. */
 import { atDeadline, type Clock, CodedError, type Timer } from '@quorate/core';
-import { abortedBy, delayMsMax, whenAborted } from '@quorate/core/internal';
+import { abortedBy, delayMsMax, whenAborted, withCaller } from '@quorate/core/internal';
 import { type CallOptions, callTimeoutMsDefault, timeoutMsOf } from './waiting-call.ts';
 
 /**
@@ -30,6 +30,8 @@ export async function cleanUp(
       const abort = (): void => clock.defer(() => reject(abortedBy(signal, abortedLine)));
       if (signal !== undefined) stopListening = whenAborted(signal, abort);
     });
+  } catch (error) {
+    throw withCaller(error);
   } finally {
     timer?.cancel();
     stopListening?.();

@@ -15,6 +15,7 @@ import {
   optionInvalid,
   type Timer,
 } from '@quorate/core';
+import { withCaller } from '@quorate/core/internal';
 import { fittingCount, outcomesBytesMax } from '../format/outcomes.ts';
 import { encodeBatch, sessionNameLengthMax } from '../format/payload.ts';
 import { isShortageOfMixedBatch } from '../format/recognized-texts.ts';
@@ -221,12 +222,14 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     if (this.#admit(call)) this.#types.require();
     const { outstandingMax } = this.#parts.limits;
     if (this.#outstanding >= outstandingMax) {
-      this.#fullError ??= new CodedError(
-        'ERR_OVERLOADED',
-        `${outstandingMax} commands are outstanding, which is the limit; wait for some to finish`,
-        {
-          outstandingMax,
-        },
+      this.#fullError ??= withCaller(
+        new CodedError(
+          'ERR_OVERLOADED',
+          `${outstandingMax} commands are outstanding, which is the limit; wait for some to finish`,
+          {
+            outstandingMax,
+          },
+        ),
       );
       throw this.#fullError;
     }

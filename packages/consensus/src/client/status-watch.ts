@@ -10,7 +10,7 @@ import {
   type NodeId,
   type Timer,
 } from '@quorate/core';
-import { backoffMs } from '@quorate/core/internal';
+import { backoffMs, throwWithCaller, withCaller } from '@quorate/core/internal';
 import type { ReplicaStatus } from '../format/message.ts';
 import { encodeReplicaMessage } from '../format/message-codec.ts';
 import { acceptOption, offersAcceptOption } from '../format/recognized-texts.ts';
@@ -287,9 +287,9 @@ export class StatusWatch {
     readonly deadlineMs: number;
   }): Promise<void> {
     if (!this.isRemoved && wanted.isFulfilled()) return Promise.resolve();
-    if (this.#stopError !== undefined) return Promise.reject(this.#stopError);
+    if (this.#stopError !== undefined) return Promise.reject(withCaller(this.#stopError));
     const { clock } = this.#parts.context;
-    return new Promise((resolve, reject) => {
+    return new Promise<void>((resolve, reject) => {
       const deadline = atDeadline(clock, deadlineMs - clock.nowMs(), () => {
         this.#waiters.delete(waiter);
         reject(wanted.timeoutError());
@@ -297,7 +297,7 @@ export class StatusWatch {
       const waiter: ReportWaiter = { ...wanted, deadline, resolve, reject };
       this.#waiters.add(waiter);
       this.renewSoon();
-    });
+    }).catch(throwWithCaller);
   }
 
   #isLedIn(epoch: number): boolean {

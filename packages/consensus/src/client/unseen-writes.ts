@@ -3,6 +3,7 @@
  * or has not settled. The transaction must not commit without one of them.
  */
 import type { Clock } from '@quorate/core';
+import { throwWithCaller } from '@quorate/core/internal';
 
 export class UnseenWrites {
   readonly #unseen = new Set<Promise<unknown>>();
@@ -57,8 +58,11 @@ class Tracked<T> extends Promise<T> {
     // An `await` may be that of a function which the app does not wait for, so it counts only once it gets the error.
     if (typeof onValue === 'function' && typeof onError === 'function') super.then(undefined, see);
     else see();
-    const next = super.then(onValue, onError);
-    return typeof onError === 'function' ? next : new Tracked(next, this.#unseen);
+    if (typeof onError !== 'function') return new Tracked(super.then(onValue), this.#unseen);
+    // V8 finds no caller behind a promise with several handlers, but it does behind the `onValue` of an `await`.
+    return super.then(onValue, (error) =>
+      Promise.reject(error).catch(throwWithCaller).then(onValue, onError),
+    );
   }
 
   override finally(onSettled?: (() => void) | null): Promise<T> {

@@ -24,7 +24,10 @@ import {
   forInput,
   lastChecked,
   optionUnknown,
+  rejectWithCaller,
+  throwWithCaller,
   typedLimits,
+  withCaller,
   withoutTypes,
 } from '@quorate/core/internal';
 import type { Carried, CarriedByPlace, Outcomes } from '../format/outcomes.ts';
@@ -59,15 +62,16 @@ export const callOptionNames: readonly string[] = ['timeoutMs', 'signal'] satisf
  */
 export function timeoutMsOf(options: CallOptions, names = callOptionNames): number {
   if (typeof options !== 'object' || options === null)
-    throw optionInvalid('options', options, `an object with ${names.join(', ')}`);
+    throw withCaller(optionInvalid('options', options, `an object with ${names.join(', ')}`));
   // A loop and not `Object.keys`, which would make an array for every call.
   for (const name in options)
-    if (!names.includes(name) && Object.hasOwn(options, name)) throw optionUnknown(name, names.join(', '));
+    if (!names.includes(name) && Object.hasOwn(options, name))
+      throw withCaller(optionUnknown(name, names.join(', ')));
   const { timeoutMs = callTimeoutMsDefault, signal } = options;
   if (signal !== undefined && !isAbortSignal(signal))
-    throw optionInvalid('signal', Object.prototype.toString.call(signal), abortSignalWanted);
+    throw withCaller(optionInvalid('signal', Object.prototype.toString.call(signal), abortSignalWanted));
   if (typeof timeoutMs === 'number' && timeoutMs > 0 && timeoutMs <= callTimeoutMsMax) return timeoutMs;
-  throw optionInvalid('timeoutMs', timeoutMs, 'a number of milliseconds > 0 and at most 2^31');
+  throw withCaller(optionInvalid('timeoutMs', timeoutMs, 'a number of milliseconds > 0 and at most 2^31'));
 }
 
 export interface WaitingCall {
@@ -102,7 +106,8 @@ export function waitFor<Options extends CallOptions>(
   }
   const { signal } = options;
   if (signal?.aborted === true) {
-    return Promise.reject(abortedBy(signal, 'aborted before anything was sent'));
+    // The current stack may be that of another call, which has caused a batch to be sent.
+    return throwWithCaller(abortedBy(signal, 'aborted before anything was sent'));
   }
   const promise = new Promise(takeSettling);
   const call = newestCall(input, nowMs + timeoutMs, signal);
@@ -173,7 +178,7 @@ export function succeed(call: WaitingCall, value: unknown): void {
 export function fail(call: WaitingCall, error: unknown): void {
   if (call.isSettled) return;
   settle(call);
-  call.reject(error);
+  rejectWithCaller(call.resolve, call.reject, error);
 }
 
 /** What the encoded outcomes do not contain. */

@@ -49,7 +49,7 @@ describe('a command', () => {
       void hand.session.propose(command, options).catch(() => failed.push(command));
     const failedAfter = async (ms: number): Promise<string[]> => {
       hand.clock.advance(ms);
-      await Promise.resolve();
+      await new Promise(setImmediate);
       return failed.splice(0);
     };
     propose('first');

@@ -6,6 +6,7 @@
  */
 import { abortedBy, abortSignalWanted, isAbortSignal, onAbort } from '../abort-signal.ts';
 import type { NodeId } from '../brand.ts';
+import { addCaller, rejectWithCaller } from '../caller-stack.ts';
 import { type Clock, delayMsMax, type Timer } from '../clock.ts';
 import { CodedError, optionInvalid } from '../coded-error.ts';
 import { atDeadline } from '../deadline.ts';
@@ -152,8 +153,11 @@ export class AskTable {
 
   fail(ask: number, node: NodeId, error: unknown): boolean {
     const pending = this.#close(ask, node);
-    pending?.reject(asFailedAsk(error));
-    return pending !== undefined;
+    if (pending === undefined) return false;
+    // An ask of `track` has callbacks, and no caller that awaits it.
+    if (pending.timeoutMs === Infinity) pending.reject(asFailedAsk(error));
+    else rejectWithCaller(pending.resolve, pending.reject, asFailedAsk(error), addCaller);
+    return true;
   }
 
   /** Fails all asks to `node`, or all asks if it is undefined. */

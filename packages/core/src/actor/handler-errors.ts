@@ -4,15 +4,8 @@
  * A caller retries on a code such as `ERR_OVERLOADED`, which promises that its message was not handled. A handler that
  * lets such an error of one of its own calls through must not make that promise.
  */
-import {
-  CodedError,
-  codeFoldersOf,
-  type ErrorData,
-  errorToData,
-  hasCode,
-  placeOf,
-  placeUrlOf,
-} from '../coded-error.ts';
+import { isFromQuorate } from '../caller-stack.ts';
+import { CodedError, type ErrorData, errorToData, hasCode } from '../coded-error.ts';
 
 const notHandledCodes: ReadonlySet<string> = new Set(['ERR_OVERLOADED', 'ERR_DEAD_LETTER', 'ERR_ABORTED']);
 const otherDeliveryCodes: ReadonlySet<string> = new Set([
@@ -21,11 +14,6 @@ const otherDeliveryCodes: ReadonlySet<string> = new Set([
   'ERR_OUTCOME_UNKNOWN',
   'ERR_VALUE_INVALID',
 ]);
-
-/** The packages whose calls a handler can make. */
-const ownFolders = ['core', 'consensus', 'services'].flatMap((name) =>
-  codeFoldersOf(new URL(`../../../${name}/`, import.meta.url)),
-);
 
 const failedAsks = new WeakSet<object>();
 
@@ -62,6 +50,7 @@ export function errorOfHandler(
   const data = errorToData(error);
   const isCoded = data.code !== 'ERR_ACTOR_FAILED' || (error instanceof Error && hasCode(error, data.code));
   const isOfAsk = failedAsks.has(error as object);
+  // Without a stack it is unknown who made the promise, so it is not passed on either.
   const isOfAnotherCall = notHandledCodes.has(data.code)
     ? isOfAsk || (isStandalone && (data.code === 'ERR_DEAD_LETTER' || isFromQuorate(error)))
     : isOfAsk && isStandalone && otherDeliveryCodes.has(data.code);
@@ -79,10 +68,4 @@ export function errorOfBystander(address: string, error: unknown): ErrorData {
 function actorFailed(line: string, cause: unknown, { code, message, details }: ErrorData): ErrorData {
   const original = code === 'ERR_ACTOR_FAILED' ? details : { code, details };
   return errorToData(new CodedError('ERR_ACTOR_FAILED', `${line}: ${message}`, original, { cause }));
-}
-
-function isFromQuorate(error: unknown): boolean {
-  const place = placeOf(error);
-  // Without a place it is unknown who made the promise, so it is not passed on.
-  return place === undefined || ownFolders.some((folder) => placeUrlOf(place).startsWith(folder));
 }

@@ -5,6 +5,7 @@
  */
 import type { NodeInspection } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
+import { addCaller } from '../caller-stack.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError, type ErrorData, errorToData } from '../coded-error.ts';
 import { inTime } from '../deadline.ts';
@@ -76,6 +77,8 @@ export class NodeHandle {
         .then(unwrap)
         .then(resolve, reject)
         .finally(() => this.#waiting.delete(onEnd));
+    }).catch((error: unknown) => {
+      throw addCaller(error);
     });
   }
 

@@ -2,7 +2,7 @@
 import type { ServiceActors } from '@quorate/consensus';
 import type { Environment } from '@quorate/consensus/internal';
 import { type Clock, CodedError, inTime, type Schema } from '@quorate/core';
-import { askPatiently, movedAtMs, pause } from '@quorate/core/internal';
+import { askPatiently, movedAtMs, pause, rejectWithCaller } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { invalid } from '../limits.ts';
 import { CallQueue } from './call-queue.ts';
@@ -69,8 +69,8 @@ export class NodeCalls {
     return new Promise((resolve, reject) => {
       let isSettled = false;
       const fail = (error: unknown): void => {
+        if (!isSettled) rejectWithCaller(resolve, reject, error);
         isSettled = true;
-        reject(error);
       };
       const attempt = async (asked: string): Promise<void> => {
         const answered = await this.askOnce(

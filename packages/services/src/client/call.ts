@@ -3,7 +3,7 @@
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
-import { abortedBy, whenAborted } from '@quorate/core/internal';
+import { abortedBy, whenAborted, withCaller } from '@quorate/core/internal';
 import { type Link, LinkedList } from '../collections/linked-list.ts';
 import { Outcome, type Receiver } from './outcome.ts';
 import { type Expiring, SharedDeadline } from './shared-deadline.ts';
@@ -127,7 +127,7 @@ export class Call implements Disposable, Expiring {
   }
 
   throwIfAborted(): void {
-    if (this.#aborted !== undefined) throw this.#aborted.error;
+    if (this.#aborted !== undefined) throw withCaller(this.#aborted.error);
   }
 
   /** Runs a step that is cancelled when the call is aborted. */

@@ -2,6 +2,7 @@
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { environmentOf, needsFullSecret, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, disposalNote } from '@quorate/core';
+import { withCaller } from '@quorate/core/internal';
 import { invalid } from '../limits.ts';
 import { Call, type CallLimits } from './call.ts';
 import type { ServiceGroup } from './service-group.ts';
@@ -36,7 +37,7 @@ export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = Se
    * @throws CodedError ERR_STOPPED, ERR_OPTION_INVALID
    */
   admit(options: CallOptions, names?: readonly string[]): number {
-    if (this.#closedError !== undefined) throw this.#closedError;
+    if (this.#closedError !== undefined) throw withCaller(this.#closedError);
     return timeoutMsOf(options, names);
   }
 

@@ -1,5 +1,6 @@
 /** How a call learns its outcome. On the paths that every call takes, a promise for each layer costs more than the work. */
 import { CodedError } from '@quorate/core';
+import { rejectWithCaller } from '@quorate/core/internal';
 import { isRefusal, type Refusal } from '../message.ts';
 
 /** Receives the outcome of an operation, exactly once. Its methods do not throw. */
@@ -20,7 +21,8 @@ function takeSettling(resolve: (value: never) => void, reject: (error: unknown) 
 /** A promise, and the receiver that settles it. */
 export class Outcome<T> implements Receiver<T> {
   readonly promise: Promise<T>;
-  readonly #resolve: (value: T) => void;
+  /** Undefined once the rejection has begun. */
+  #resolve: ((value: T) => void) | undefined;
   readonly #reject: (error: unknown) => void;
 
   constructor(Subclass?: new (executor: typeof takeSettling) => Promise<T>) {
@@ -30,11 +32,12 @@ export class Outcome<T> implements Receiver<T> {
   }
 
   resolve(value: T): void {
-    this.#resolve(value);
+    this.#resolve?.(value);
   }
 
   reject(error: unknown): void {
-    this.#reject(error);
+    if (this.#resolve !== undefined) rejectWithCaller(this.#resolve, this.#reject, error);
+    this.#resolve = undefined;
   }
 }
 

@@ -1,5 +1,6 @@
 /** One read of a file, which stays with one version of it. */
 import { CodedError, hasCode, messageOf } from '@quorate/core';
+import { throwWithCaller } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
@@ -91,7 +92,7 @@ export class Download implements AsyncDisposable {
     this.#call.throwIfAborted();
     if (this.#isSuspended) await this.#resume();
     this.#fetchAhead();
-    return this.#underWay.shift();
+    return this.#underWay.shift()?.catch(throwWithCaller);
   }
 
   /** Releases the lease and the blocks that were fetched ahead. The read can resume while the file is unchanged. */

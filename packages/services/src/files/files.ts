@@ -3,7 +3,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { ActorSource, CallOptions } from '@quorate/consensus';
 import { cleanUp, environmentOf, notOnEtcd } from '@quorate/consensus/internal';
 import { callApart } from '@quorate/core';
-import { copyOfOptions, Turns, whenAborted } from '@quorate/core/internal';
+import { copyOfOptions, Turns, throwWithCaller, whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { conditionsOf, warnOfUndefinedConditions } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -192,7 +192,7 @@ export class Files implements AsyncDisposable {
     const turns = this.#appends.get(path) ?? new Turns(1);
     this.#appends.set(path, turns);
     try {
-      const info = await turns.run(() => upload.append(path, ifRevision), call.signal);
+      const info = await turns.run(() => upload.append(path, ifRevision), call.signal).catch(throwWithCaller);
       noteWritten(data);
       return info;
     } finally {
@@ -256,7 +256,7 @@ export class Files implements AsyncDisposable {
     const encoding = encodingOf(options);
     const { ifRevision } = conditionsOf(options);
     await using download = new Download(this.#parts, path, this.#lifetime.call(options), ifRevision);
-    const size = await download.open({});
+    const size = await download.open({}).catch(throwWithCaller);
     if (size > readFileBytesMax)
       throw invalid(
         'path',

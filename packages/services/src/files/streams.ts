@@ -1,6 +1,7 @@
 /** Uploads and downloads as Node's streams. */
 import { Readable, Writable } from 'node:stream';
 import { CodedError } from '@quorate/core';
+import { withCaller } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { ByteRange, Download } from './download.ts';
 import { type IdleLimits, uploadTimedOut } from './idle-timer.ts';
@@ -11,6 +12,8 @@ import type { Upload } from './upload.ts';
 type Done = (error?: Error | null) => void;
 
 export class FileReadStream extends Readable implements WatchedStream {
+  /** An error shows where the stream was created, because no promise leads to its consumer. */
+  readonly #origin = new Error();
   readonly #download: Download;
   readonly #watch: StreamWatch;
   readonly #opened: Promise<unknown>;
@@ -65,6 +68,11 @@ export class FileReadStream extends Readable implements WatchedStream {
     );
   }
 
+  /** @param rest Node passes a callback that its types omit */
+  override destroy(error?: Error, ...rest: []): this {
+    return super.destroy(withCaller(error, this.#origin), ...rest);
+  }
+
   override _destroy(error: Error | null, done: Done): void {
     this.#watch[Symbol.dispose]();
     void this.#download[Symbol.asyncDispose]().then(() => done(error));
@@ -72,6 +80,7 @@ export class FileReadStream extends Readable implements WatchedStream {
 }
 
 export class FileWriteStream extends Writable implements WatchedStream {
+  readonly #origin = new Error();
   readonly #upload: Upload;
   readonly #commit: () => Promise<unknown>;
   readonly #watch: StreamWatch;
@@ -116,6 +125,10 @@ export class FileWriteStream extends Writable implements WatchedStream {
     // From here on only the commit can tell whether an abort came in time.
     this.#watch[Symbol.dispose]();
     this.#commit().then(() => done(), done);
+  }
+
+  override destroy(error?: Error, ...rest: []): this {
+    return super.destroy(withCaller(error, this.#origin), ...rest);
   }
 
   override _destroy(error: Error | null, done: Done): void {

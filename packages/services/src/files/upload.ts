@@ -1,5 +1,6 @@
 /** One write of a file: first its blocks, a few at a time, then its manifest. */
 import { type Clock, CodedError, hasCode } from '@quorate/core';
+import { throwWithCaller } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { conditionsOf } from '../client/conditions.ts';
 import type { FileInfo, StoredFile } from './file-info.ts';
@@ -68,7 +69,7 @@ export class Upload implements Disposable {
   /** Waits until no more than this many blocks are in flight. */
   async drainTo(count: number): Promise<void> {
     for (const block of this.#underWay.splice(0, this.#underWay.length - count))
-      this.#stored.push(await block);
+      this.#stored.push(await block.catch(throwWithCaller));
   }
 
   /** Makes what was written the content of the file. */

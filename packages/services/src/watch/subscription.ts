@@ -3,7 +3,7 @@
  * generator it can be ended while it waits.
  */
 import { type Clock, CodedError } from '@quorate/core';
-import { whenAborted } from '@quorate/core/internal';
+import { whenAborted, withCaller } from '@quorate/core/internal';
 import type { Call, CallLimits } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import { DeliverySlices } from './delivery-slices.ts';
@@ -122,7 +122,7 @@ class BufferedSubscription<Item> implements Subscription<Item>, Feed<Item> {
     if (batch !== undefined) return { done: false, value: this.#takeFrom(batch) };
     const error = this.#error;
     this.#error = undefined;
-    if (error !== undefined) throw error;
+    if (error !== undefined) throw withCaller(error);
     return { done: true, value: undefined };
   }
 

@@ -62,6 +62,9 @@ export const box = defineDurableActor({
       state.value = value;
       collections.values.set(value.id, value);
     },
+    refuse() {
+      throw new Error('not allowed');
+    },
   },
 });
 

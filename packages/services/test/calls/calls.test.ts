@@ -1,5 +1,8 @@
 // @module-tag slow
-/** Every public call fixes its arguments, reports what it ignores, starts its cleanup, and has a true outcome. */
+/**
+ * Every public call fixes its arguments, reports what it ignores, starts its cleanup, has a true outcome, and shows its
+ * caller when it fails.
+ */
 import { expect, test } from 'vitest';
 import { table } from './table.ts';
 import { problemsOf } from './trials.ts';

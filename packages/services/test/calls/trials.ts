@@ -43,6 +43,8 @@ type Disturbance =
   | { readonly kind: 'an abort' | 'a stop'; readonly at: number };
 
 const shares = (count: number): number[] => Array.from({ length: count }, (_, at) => at / (count - 1));
+/** In place of a share: the call begins when the cluster has stopped. */
+const afterStop = -1;
 const settleMs = 2_000;
 let lastId = 0;
 
@@ -75,12 +77,17 @@ class Trial {
     if (disturbance.kind === 'an abort') time.after(disturbance.at * usualMs, () => this.#abort.abort());
     this.#arguments = [];
     try {
-      const context = this.#context(app);
-      this.#outcome = { result: await context.andChange(() => this.row.call(context, this.#given)) };
+      this.#outcome = { result: await this.#call(this.#context(app)) };
     } catch (error) {
       this.#outcome = { code: (error as { code?: unknown }).code, error };
     }
     this.tookMs = time.nowMs - beganMs;
+  }
+
+  /** Calls from a function that is named after this trial, so that a stack shows whose it is. */
+  #call(context: Context): Promise<unknown> {
+    const caller = async () => await context.andChange(() => this.row.call(context, this.#given));
+    return Object.defineProperty(caller, 'name', { value: `callerOf${this.id}` })();
   }
 
   /** Returns the rule that the call has broken, if any. */
@@ -103,7 +110,9 @@ class Trial {
     const outcome = this.#outcome;
     if (outcome === undefined) return 'it never settled';
     if ('error' in outcome)
-      return allowedCodes[disturbance.kind].includes(String(outcome.code)) ? undefined : 'it failed';
+      return allowedCodes[disturbance.kind].includes(String(outcome.code))
+        ? this.#judgeStack(outcome.error)
+        : 'it failed';
     if (
       disturbance.kind === 'an unknown option' &&
       !warnings.some((line) => line.includes(`unknown${this.id}`))
@@ -113,6 +122,10 @@ class Trial {
     return row.effect === undefined && !this.#isIntact(outcome.result)
       ? `it gave ${inspect(outcome.result)}`
       : undefined;
+  }
+
+  #judgeStack(error: unknown): string | undefined {
+    return (error as Error).stack?.includes(`callerOf${this.id}`) ? undefined : 'its stack lacks the caller';
   }
 
   async #judgeEffect(app: App, isRestarted: boolean): Promise<string | undefined> {
@@ -209,12 +222,12 @@ class Site {
       rows
         .filter(([, row]) => Boolean(row.isExclusive) === isExclusive)
         .flatMap(([name, row]) => disturbances(row).map((one) => new Trial(name, row, one)));
-    const stops = (count: number) => () => shares(count).map((at) => ({ kind: 'a stop', at }) as const);
+    const stops = (points: number[]) => () => points.map((at) => ({ kind: 'a stop', at }) as const);
     await this.#start();
 
     const plain = trialsOf(false, () => [{ kind: 'nothing' }]);
     const disturbed = trialsOf(false, disturbancesOf);
-    const stopped = trialsOf(false, stops(12));
+    const stopped = trialsOf(false, stops([afterStop, ...shares(12)]));
     await this.#runTogether(plain);
     await this.#runTogether(disturbed);
     await this.#stopDuring(stopped);
@@ -222,7 +235,7 @@ class Site {
 
     for (const trial of trialsOf(true, (row) => [{ kind: 'nothing' }, ...disturbancesOf(row)]))
       await this.#runTogether([trial]);
-    for (const trial of trialsOf(true, stops(4))) await this.#stopDuring([trial]);
+    for (const trial of trialsOf(true, stops(shares(4)))) await this.#stopDuring([trial]);
   }
 
   async #start(): Promise<void> {
@@ -245,11 +258,13 @@ class Site {
     const leadMsOf = ({ row, disturbance }: Trial): number =>
       ('at' in disturbance ? disturbance.at : 0) * (this.#usualMs.get(row) ?? 0);
     await Promise.all(trials.map((trial) => trial.prepare(app)));
-    const stopInMs = Math.max(...trials.map(leadMsOf));
-    for (const trial of trials)
+    const late = trials.filter(({ disturbance }) => 'at' in disturbance && disturbance.at === afterStop);
+    const stopInMs = Math.max(0, ...trials.map(leadMsOf));
+    for (const trial of trials.filter((one) => !late.includes(one)))
       this.#world.time.after(stopInMs - leadMsOf(trial), () => void trial.run(app, 0));
     await this.#world.sleep(stopInMs);
     await app.cluster.stop();
+    for (const trial of late) void trial.run(app, 0);
     await this.#world.sleep(settleMs);
     this.#world.end();
     await this.#start();

@@ -138,11 +138,13 @@ test.for([
   ['for at most stopTimeoutMs', {}, 'a'],
   ['only if its pool has no policy of its own', { restart }, 'ERR_ACTOR_FAILED'],
 ] as const)('a member that has failed waits %s', ([, options, ofQuick]) =>
-  run({ stopTimeoutMs: 1_000 }, async (system) => {
-    const pool = await system.pool<Job, string>('worker', url, { nodes: ['a'], concurrency: 3, ...options });
-    const jobs: Job[] = [{ id: 0, does: 'throw' }, { id: 1, ms: 500 }, { id: 2, ms: 1_500 }, { id: 3 }];
+  run({ stopTimeoutMs: 3_000 }, async (system, { lost }) => {
+    const pool = await system.pool<Job, string>('worker', url, { nodes: ['a'], concurrency: 4, ...options });
+    pool.tell({ id: 4, ms: 3_100 });
+    const jobs: Job[] = [{ id: 0, does: 'throw' }, { id: 1, ms: 500 }, { id: 2, ms: 3_100 }, { id: 3 }];
     const outcomes = await Promise.all(jobs.map((job) => outcomeOf(pool.ask(job))));
     expect(outcomes).toEqual(['ERR_ACTOR_FAILED', ofQuick, 'ERR_ACTOR_FAILED', 'a']);
+    expect(lost).toEqual(['interrupted']);
   }),
 );
 
@@ -262,7 +264,7 @@ test('no message waits for a member that is restarting, and the member rides out
     broken.add('a/worker');
     for (const job of [{ id: 0, ms: 50 }, { id: 1 }, { id: 2, does: 'throw' } as const]) pool.tell(job);
     await sleep(100);
-    expect(lost).toEqual(['interrupted']);
+    expect(lost).toEqual([]);
     const nodes = () => Promise.all(ids(2).map((id) => pool.ask({ id }, { timeoutMs: 100 })));
     expect(await nodes()).toEqual(['b', 'b']);
     await sleep(30_000);

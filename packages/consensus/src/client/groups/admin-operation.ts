@@ -16,7 +16,7 @@ import {
   onAbort,
   type Timer,
 } from '@quorate/core';
-import { Turns } from '@quorate/core/internal';
+import { Turns, throwWithCaller } from '@quorate/core/internal';
 import { type CallOptions, callTimeoutMsMax, timeoutMsOf } from '../waiting-call.ts';
 import {
   type ChangeOptions,
@@ -131,11 +131,11 @@ export class AdminOperation {
 
   /** Settles as `done` does, but rejects as soon as the operation is abandoned before a leader was asked. */
   outcome<T>(done: Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
+    return new Promise<T>((resolve, reject) => {
       this.#tell = reject;
       if (this.#error !== undefined) reject(this.#error);
       done.then(resolve, reject).finally(() => this.#stopWatching());
-    });
+    }).catch(throwWithCaller);
   }
 
   /** When the operation is abandoned, unless it makes progress before. */

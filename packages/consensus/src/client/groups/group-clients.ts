@@ -7,6 +7,7 @@ import {
   type NodeId,
   type SpawnOptions,
 } from '@quorate/core';
+import { withCaller } from '@quorate/core/internal';
 import type { FirstEpoch } from '../../format/epoch.ts';
 import type { ReplicaStatus } from '../../format/message.ts';
 import { replicaActorName } from '../../format/names.ts';
@@ -59,7 +60,7 @@ export class GroupClients {
     const known = this.#clients.get(group);
     if (known !== undefined) return known;
     if (this.#removed?.groups.has(group)) return this.#removed.client;
-    if (this.#stopError !== undefined) throw this.#stopError;
+    if (this.#stopError !== undefined) throw withCaller(this.#stopError);
     const client = this.#start(group);
     this.#clients.set(group, client);
     for (const node of this.#down) client.nodeDown(node);

@@ -1,7 +1,7 @@
 /** Gathers the metrics and the health of a cluster when the app asks for them. */
 
 import { CodedError, inTime, messageOf, type NodeId, onAbort } from '@quorate/core';
-import { abortedBy, eachOf } from '@quorate/core/internal';
+import { abortedBy, eachOf, withCaller } from '@quorate/core/internal';
 import type { Client } from '../../client/client.ts';
 import { type CallOptions, timeoutMsOf } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
@@ -283,7 +283,7 @@ export class ClusterMonitor {
   async #unlessEnded<T>({ signal }: CallOptions, step: (ended: Promise<never>) => Promise<T>): Promise<T> {
     const { stopped } = this.#parts.app;
     const aborted = () => abortedBy(signal);
-    stopped.throwIfAborted();
+    if (stopped.aborted) throw withCaller(stopped.reason);
     if (signal?.aborted === true) throw aborted();
     const unwatch: (() => void)[] = [];
     const ended = new Promise<never>((_, reject) => {
@@ -292,6 +292,8 @@ export class ClusterMonitor {
     });
     try {
       return await Promise.race([ended, step(ended)]);
+    } catch (error) {
+      throw withCaller(error);
     } finally {
       for (const stopWatching of unwatch) stopWatching();
     }

@@ -1,6 +1,6 @@
 /** The deadline and the signal of a call that consists of several. */
 import { type Clock, CodedError } from '@quorate/core';
-import { abortedBy, whenAborted } from '@quorate/core/internal';
+import { abortedBy, throwWithCaller, whenAborted } from '@quorate/core/internal';
 import type { DatabaseGroup } from '../database-group.ts';
 
 export class Deadline {
@@ -43,9 +43,9 @@ export class Deadline {
 
   /** Rejects as soon as the call ends. The work itself continues. */
   race<T>(work: Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
+    return new Promise<T>((resolve, reject) => {
       const stopListening = whenAborted(this.signal, () => reject(this.signal.reason));
       work.then(resolve, reject).finally(stopListening);
-    });
+    }).catch(throwWithCaller);
   }
 }

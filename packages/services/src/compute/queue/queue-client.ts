@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { CallOptions } from '@quorate/consensus';
 import { defaultSessionLimitsOfClient, type Environment } from '@quorate/consensus/internal';
 import { CodedError, encodeValue } from '@quorate/core';
-import { abortedBy, warnOnce } from '@quorate/core/internal';
+import { abortedBy, throwWithCaller, warnOnce } from '@quorate/core/internal';
 import { Batcher } from '../../client/batcher.ts';
 import { Call } from '../../client/call.ts';
 import type { Lifetime } from '../../client/lifetime.ts';
@@ -365,10 +365,12 @@ export class QueueClient {
 
   /** After the jobs that were enqueued before, even if those calls were not awaited. */
   #propose<Result>(command: Command, options: CallOptions): Promise<Result> {
-    return this.#spentIds.inOrder(() => {
-      this.#orders.flush();
-      return this.#root.propose(command, callOptionsOf(options));
-    });
+    return this.#spentIds
+      .inOrder(() => {
+        this.#orders.flush();
+        return this.#root.propose<Result>(command, callOptionsOf(options));
+      })
+      .catch(throwWithCaller);
   }
 }
 
