@@ -52,3 +52,7 @@ test('core actors keep to their model', async () => {
   }
   if (givenSeeds === undefined) expect(expectedCases.filter((one) => !cases.has(one))).toEqual([]);
 });
+
+test('a stop may reach its deadline while the factory of a child is running', async () => {
+  expect(violationsOf(await play(168))).toEqual([]);
+});

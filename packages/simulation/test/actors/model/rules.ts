@@ -114,6 +114,8 @@ const rules: Readonly<Record<string, Rule>> = {
   *'a child is closed before its parent'(journal) {
     for (const life of journal.lives) {
       const closingAt = life.parent?.closings[0]?.from ?? never;
+      // A stop that has reached its deadline does not wait for a factory.
+      if (journal.hasSlowHandlers && life.factory.until > closingAt) continue;
       if (life.hasBehavior && closedAt(life) > closingAt) yield `${showLife(life)} outlived its parent`;
     }
   },
