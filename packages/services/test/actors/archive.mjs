@@ -1,7 +1,7 @@
 /** A durable actor with a collection, for real nodes. The stored data depends on it. */
 import { collection, defineDurableActor } from '@quorate/services';
 
-export default defineDurableActor({
+export const code = {
   state: { last: 0 },
   collections: { notes: collection() },
   timers: { ring: () => undefined },
@@ -14,4 +14,6 @@ export default defineDurableActor({
     sendStuck: ({ send }) => send('archive', 'stuck').missing(),
     remove: ({ remove }) => remove(),
   },
-});
+};
+
+export default defineDurableActor(code);

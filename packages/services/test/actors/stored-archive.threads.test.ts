@@ -3,9 +3,16 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { Children } from '../processes/child.ts';
-import { expectWhole, expectWholeAfterWrite, patient, stateMachines } from './stored-archive.ts';
+import {
+  expectWhole,
+  expectWholeAfterWrite,
+  noteOnce,
+  openArchives,
+  patient,
+  stateMachines,
+} from './stored-archive.ts';
 
 const stored = join(import.meta.dirname, 'stored-data');
 
@@ -24,6 +31,7 @@ test('a directory of 0.4.0 is whole after the upgrade, a write, a backup and a r
   const directory = join(folder, 'restored');
   await Cluster.restore(join(folder, 'backup'), { directory });
   await using restored = await Cluster.start({ nodes: 1, stateMachines, storage: { directory } });
+  expect(await noteOnce(restored)).toBe(3);
   await expectWhole(restored, 'later');
 });
 
@@ -31,4 +39,18 @@ test('a backup of 0.4.0 has its collections, timers and stuck messages', async (
   const storage = { directory: join(new Children(onTestFinished).folder, 'restored') };
   await Cluster.restore(join(stored, 'backup-0.4.0'), storage);
   await expectWholeAfterWrite(() => Cluster.start({ nodes: 1, stateMachines, storage }));
+});
+
+test('stored idempotency keys still recognize their calls', async ({ onTestFinished }) => {
+  const storage = { directory: new Children(onTestFinished).folder };
+  cpSync(join(stored, 'archive-keys'), storage.directory, { recursive: true });
+  await using cluster = await Cluster.start({ stateMachines, storage });
+  await using archives = await openArchives(cluster);
+  for (const part of ['snapshot', 'log']) {
+    const removed = archives.at('removed', { ...patient, idempotencyKey: part });
+    const note = { part, list: [1.5, -7, null, 'é'], types: [new Map([[1n, new Date(2)]]), Buffer.of(3)] };
+    await expect(removed.note('another')).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
+    expect(await removed.note(note)).toBe(1);
+  }
+  await expectWhole(cluster);
 });

@@ -34,13 +34,20 @@ export async function expectWhole(cluster: Cluster, ...added: string[]): Promise
   );
 }
 
+/** Its key makes it wait for the upgrade. */
+export async function noteOnce(cluster: Cluster): Promise<number> {
+  await using archives = await openArchives(cluster);
+  return await archives.at('log', { ...patient, idempotencyKey: 'later' }).note('later');
+}
+
 /** Opens the data, adds a note, and opens it again. */
 export async function expectWholeAfterWrite(start: () => Promise<Cluster>): Promise<void> {
   {
     await using cluster = await start();
     await expectWhole(cluster);
-    await (await openArchives(cluster)).at('log', patient).note('later');
+    expect(await noteOnce(cluster)).toBe(3);
   }
   await using cluster = await start();
+  expect(await noteOnce(cluster)).toBe(3);
   await expectWhole(cluster, 'later');
 }

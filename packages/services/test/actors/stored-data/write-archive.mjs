@@ -6,7 +6,7 @@
  *     node write-archive.mjs --postgres URL
  *
  * `../../postgres/archive-0.4.0.sql` is the output of `pg_dump --inserts --no-owner` after the second, without comments
- * and commands of psql.
+ * and commands of psql. `--keys --directory archive-keys` has added idempotency keys, in the first format that has them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -15,10 +15,12 @@ import { DurableActors } from '@quorate/services';
 import archive from '../archive.mjs';
 
 const text = { type: 'string' };
-const { directory, backup, postgres } = parseArgs({
-  options: { directory: text, backup: text, postgres: text },
+const { directory, backup, postgres, keys } = parseArgs({
+  options: { directory: text, backup: text, postgres: text, keys: { type: 'boolean' } },
 }).values;
-const stateMachines = { archive: new URL('../archive.mjs', import.meta.url) };
+const stateMachines = {
+  archive: new URL(keys ? './lasting-archive.mjs' : '../archive.mjs', import.meta.url),
+};
 const patient = { timeoutMs: 60_000 };
 
 async function write(part, options) {
@@ -27,7 +29,10 @@ async function write(part, options) {
   const actor = archives.at(part, patient);
   await actor.setTimer(Date.UTC(2120, 0));
   await actor.sendStuck();
-  await archives.at('removed', patient).note(part);
+  const note = { part, list: [1.5, -7, null, 'é'], types: [new Map([[1n, new Date(2)]]), Buffer.of(3)] };
+  await archives
+    .at('removed', { ...patient, ...(keys && { idempotencyKey: part }) })
+    .note(keys ? note : part);
   await archives.at('removed', patient).remove();
   await actor.note(new Map([[1n, new Date(2)]]));
   // This value is larger than a page.
