@@ -30,6 +30,8 @@ export interface AppCalls {
   raiseInTransaction(call: Call): number;
   countInTransaction(call: Call): number;
   readTally(tally: Tally, call: Call): number;
+  /** @returns the number of the order */
+  placeOrder(call: Call & { idempotencyKey?: string }): number;
   health(call: Call): ClusterHealth;
   status(): ClusterStatus;
 }

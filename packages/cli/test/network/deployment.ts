@@ -28,6 +28,8 @@ export interface DeploymentOptions {
   readonly folder: string;
   readonly algorithm: string;
   readonly previousBuild?: string | undefined;
+  /** Whether the members that only serve have `app/orders.mjs`. */
+  readonly hasOrders?: boolean;
   readonly withoutGuard?: string | undefined;
   /** The `ttlMs` of locks, and the `lostAfterMs` of shards and files. */
   readonly ttlMs: number;
@@ -173,6 +175,12 @@ export class Deployment {
     };
   }
 
+  /** The distinct versions of one group's replicas. */
+  async versionsOf(group: string): Promise<number[]> {
+    const replicas = (await this.#replicas()).filter(({ name }) => name === group);
+    return [...new Set(replicas.map(({ version }) => version))];
+  }
+
   /** The line of `quorate status` about the way back. */
   async rollback(): Promise<string | undefined> {
     const status = this.command('status');
@@ -245,7 +253,10 @@ export class Deployment {
       segmentBytes: 262_144,
     };
     const upkeep = { kv: { lostAfterMs }, files: { lostAfterMs } };
-    const stateMachines = { tally: join(folder, quorate, 'app', 'tally.mjs') };
+    const stateMachines = {
+      tally: join(folder, quorate, 'app', 'tally.mjs'),
+      ...(this.#options.hasOrders && { orders: join(folder, quorate, 'app', 'orders.mjs') }),
+    };
     if (role === 'serve') return { ...member, ...upkeep, stateMachine, stateMachines };
     return {
       options: role === 'embedded' ? { ...member, stateMachine: pathToFileURL(stateMachine) } : connection,

@@ -21,6 +21,8 @@ export interface Release {
   readonly commit: string;
   readonly level: number;
   readonly servicesVersion: number;
+  /** That of durable actors without `version`, if it has them. */
+  readonly actorsVersion?: number;
   readonly hasSqlTransactions: boolean;
 }
 
@@ -29,6 +31,7 @@ export const previous: Release = {
   commit: '8d153a54',
   level: 5,
   servicesVersion: 6,
+  actorsVersion: 2 ** 30 + 1,
   hasSqlTransactions: true,
 };
 
@@ -37,6 +40,7 @@ export const intermediate: Release = {
   commit: 'a29eb0ae',
   level: 4,
   servicesVersion: 5,
+  actorsVersion: 2 ** 30,
   hasSqlTransactions: true,
 };
 

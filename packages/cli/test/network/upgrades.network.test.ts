@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { seededRandom } from '@quorate/core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { freeAddresses } from '../command.ts';
-import { Deployment, type Machine } from './deployment.ts';
+import { Deployment, type DeploymentOptions, type Machine } from './deployment.ts';
 import { Load } from './load.ts';
 import { newest } from './newest.ts';
 import { buildRelease, intermediate, oldest, previous, withoutHistory } from './previous-release.ts';
@@ -20,13 +20,13 @@ async function underLoad(
   names: string,
   members: Omit<Machine, 'name'>,
   clients: readonly Machine[],
-  previousBuild?: string,
+  earlier: Pick<DeploymentOptions, 'previousBuild' | 'hasOrders'> = {},
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-upgrade-'));
   const deployment = new Deployment({
     folder,
     algorithm,
-    previousBuild,
+    ...earlier,
     ttlMs: 20_000,
     lostAfterMs: 30_000,
     snapshotEveryBytes: 16_384,
@@ -76,6 +76,36 @@ const goingBackMax = Number(process.env['QUORATE_GOING_BACK'] ?? Number.POSITIVE
 const isOld = ({ quorate }: Machine): boolean => quorate === 'previous';
 const soon = { timeout: 60_000, interval: 500 };
 
+/** Two calls with one idempotency key wait through the whole rollout. If a member ignored the key, the count would show it. */
+async function beginOrders(deployment: Deployment, oldClient: Machine, newClient: Machine, version: number) {
+  let count = 0;
+  const placeWithKey = (timeoutMs: number) =>
+    newClient.child?.call('placeOrder', { timeoutMs, idempotencyKey: 'once' });
+  const placeWithoutKey = async (): Promise<void> => {
+    for (const { child } of [oldClient, newClient])
+      expect(await child?.call('placeOrder', { timeoutMs })).toEqual({ ok: true, result: ++count });
+  };
+  const expectVersion = (wanted: number) =>
+    expect.poll(() => deployment.versionsOf('orders'), soon).toEqual([wanted]);
+
+  await placeWithoutKey();
+  await expectVersion(version);
+  expect(await placeWithKey(3_000)).toMatchObject({ code: 'ERR_UPGRADE_PENDING' });
+  const waiting = [placeWithKey(3_600_000), placeWithKey(3_600_000)];
+  return {
+    placeWithoutKey,
+    async expectKeysWaiting(): Promise<void> {
+      await placeWithoutKey();
+      await expectVersion(version);
+    },
+    async expectKeysKept(): Promise<void> {
+      await expectVersion(newest.actorsVersion);
+      const answers = [...(await Promise.all(waiting)), await placeWithKey(timeoutMs)];
+      expect(answers).toEqual(Array(3).fill({ ok: true, result: ++count }));
+    },
+  };
+}
+
 describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
   test("no call fails while two releases upgrade the app's state machine", async () => {
     const release = { quorate: 'current', app: 0 } as const;
@@ -106,6 +136,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     async ([, release], { skip }) => {
       const build = await buildRelease(release);
       skip(build === undefined, withoutHistory);
+      const { actorsVersion } = release;
       const oldClient: Machine = { name: 'old-client', role: 'client', quorate: 'previous', app: 0 };
       const newClient: Machine = { ...oldClient, name: 'new-client', quorate: 'current' };
       const { deployment, restart, expectNoFailure } = await underLoad(
@@ -113,11 +144,15 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         'abcd',
         { role: 'serve', quorate: 'previous', app: 0 },
         [oldClient, newClient],
-        build,
+        { previousBuild: build, hasOrders: actorsVersion !== undefined },
       );
       const before = { levels: [release.level], services: [release.servicesVersion], app: [1] };
       const after = { levels: [newest.level], services: [newest.servicesVersion], app: [1] };
       let transactions = 0;
+      const orders =
+        actorsVersion === undefined
+          ? undefined
+          : await beginOrders(deployment, oldClient, newClient, actorsVersion);
 
       if (!release.hasSqlTransactions)
         expect(await newClient.child?.call('raiseInTransaction', { timeoutMs: 3_000 })).toMatchObject({
@@ -131,14 +166,17 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       for (let count = 1; count < members.length; count++) {
         const updated = members.slice(0, count);
         for (const member of updated.filter(isOld)) await restart(member, { quorate: 'current' });
-        expect(await deployment.rollback()).toMatch(`possible, to Quorate ${release.name}`);
+        // During an election, which a busy machine can cause, the way back is unknown.
+        await expect.poll(() => deployment.rollback(), soon).toMatch(`possible, to Quorate ${release.name}`);
         expect(await deployment.inForce()).toEqual(before);
+        await orders?.expectKeysWaiting();
         for (const member of updated.toReversed().slice(0, goingBackMax))
           await restart(member, { quorate: 'previous' });
       }
       for (const member of members.filter(isOld))
         await restart(member, { quorate: 'current' }, async () => {
           expect(await deployment.inForce()).toEqual(before);
+          await orders?.expectKeysWaiting();
           if (!release.hasSqlTransactions) return;
           for (const { child } of [oldClient, newClient])
             expect(await child?.call('countInTransaction', { timeoutMs })).toEqual({
@@ -147,11 +185,13 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
             });
         });
       await expect.poll(() => deployment.inForce(), soon).toEqual(after);
-      expect(await deployment.rollback()).toMatch('only from a backup');
+      await orders?.expectKeysKept();
+      await expect.poll(() => deployment.rollback(), soon).toMatch('only from a backup');
       console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
 
       // A client of the previous release can also start after the upgrade.
       await restart(oldClient, {});
+      await orders?.placeWithoutKey();
       await expectNoFailure();
 
       // These calls follow the load, because a write of a client of 0.2.0 would fail an open transaction.

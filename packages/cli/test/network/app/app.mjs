@@ -45,6 +45,8 @@ await db.run(
   patient,
 );
 const heldLocks = new Map();
+/** They are opened at their first use, because 0.2.0 cannot load their module. */
+let orders;
 
 /** Up to three blocks, each of which names the value. */
 const contentOf = (value) => Buffer.alloc(100 + ((value * 7_919) % 90_000), `${value};`);
@@ -125,6 +127,12 @@ const functions = {
     kind === 'actor'
       ? ((await actors.get('one', call))?.count ?? 0)
       : (await db.query('select count(*) count from marks', [], call))[0].count,
+  async placeOrder(call) {
+    orders ??= import('./orders.mjs').then((module) =>
+      DurableActors.open(cluster, 'orders', module.default, patient),
+    );
+    return (await orders).at('one', call).place();
+  },
 
   health: (call) => cluster.health(call),
   status: async () => cluster.status(),
