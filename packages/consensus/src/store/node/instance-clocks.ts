@@ -224,8 +224,8 @@ export class InstanceClocks implements WallSource {
   }
 
   #ask(): void {
-    this.#askedAtMs = this.#parts.clock.nowMs();
     for (const writer of this.#peers.keys()) this.#comparison.takeTurn(writer, 0);
+    this.#askedAtMs = this.#parts.clock.nowMs();
     this.#show();
   }
 

@@ -53,6 +53,9 @@ export class ClockComparison {
   readonly #askedAtMs = new Map<string, number>();
   readonly #unansweredSinceMs = new Map<string, number>();
   readonly #doubted = new Set<string>();
+  /** The own wall clock minus the monotonic clock at the last question or answer, and when that was seen to jump. */
+  #ownOffsetMs: number | undefined;
+  #setAtMs = Number.NEGATIVE_INFINITY;
   #hasWarned = false;
 
   constructor(clock: Pick<Clock, 'nowMs' | 'wallMs'>, warn: (message: string) => void) {
@@ -65,6 +68,7 @@ export class ClockComparison {
     const nowMs = this.#clock.nowMs();
     const apartMs = this.aheadMsOf(peer) === undefined ? Math.min(everyMs, answerWithinMs / 10) : everyMs;
     if (nowMs - (this.#askedAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) < apartMs) return false;
+    this.#noteOwnClock(nowMs);
     this.#askedAtMs.set(peer, nowMs);
     if (!this.#unansweredSinceMs.has(peer)) this.#unansweredSinceMs.set(peer, nowMs);
     return true;
@@ -72,8 +76,11 @@ export class ClockComparison {
 
   /** @param askedAtMs by the monotonic clock of this node */
   answered(peer: string, askedAtMs: number, wallMs: number): void {
-    const roundTripMs = this.#clock.nowMs() - askedAtMs;
-    if (roundTripMs < 0) return;
+    const nowMs = this.#clock.nowMs();
+    const roundTripMs = nowMs - askedAtMs;
+    this.#noteOwnClock(nowMs);
+    // If the own clock was set while the question was in flight, the peer's may have been set too, after it answered.
+    if (roundTripMs < 0 || askedAtMs < this.#setAtMs) return;
     // The peer read its clock at an unknown moment of the round trip, so a slow answer is only a lower bound,
     // unless it agrees with the own clock whichever moment that was.
     const aheadMs = wallMs - this.#clock.wallMs();
@@ -173,6 +180,12 @@ export class ClockComparison {
     if (!difference?.isExact) return undefined;
     if (Math.abs(difference.aheadMs) > wallSkewMsMax && this.#doubted.has(peer)) return undefined;
     return this.#wasSetSince(difference, ownMs) ? undefined : difference.aheadMs;
+  }
+
+  #noteOwnClock(nowMs: number): void {
+    const offsetMs = this.#clock.wallMs() - nowMs;
+    if (Math.abs(offsetMs - (this.#ownOffsetMs ?? offsetMs)) > jumpMsMax) this.#setAtMs = nowMs;
+    this.#ownOffsetMs = offsetMs;
   }
 
   #wasSetSince({ ownOffsetMs }: Difference, ownMs: number): boolean {
