@@ -4,18 +4,16 @@ import { simulateCluster } from 'quorate/simulation';
 import { expect, test } from 'vitest';
 import cart from './cart.ts';
 
-test('a cart is removed after a day', async () => {
-  await simulateCluster({ seed: 1, faults: false, stateMachines: { cart } }, async (cluster) => {
-    async function skipHours(hours: number) {
-      for (const node of ['a', 'b', 'c']) cluster.faults.jumpClock(node, hours * 3_600_000);
-      await cluster.sleep(10_000); // virtual time, in which the nodes compare their clocks
-    }
+const seeds = Array.from({ length: 30 }, (_, at) => at + 1);
+
+test.each(seeds)('a cart is removed after a day, with the seed %i', async (seed) => {
+  await simulateCluster({ seed, faults: false, stateMachines: { cart } }, async (cluster) => {
     const carts = await DurableActors.open(cluster, 'cart', cart);
     await carts.at('ada').add('tea');
 
-    await skipHours(23);
+    await cluster.skip(23 * 3_600_000);
     expect(await carts.get('ada')).toEqual({ items: ['tea'] });
-    await skipHours(1);
+    await cluster.skip(3_600_000);
     expect(await carts.get('ada')).toBeUndefined();
   });
 });

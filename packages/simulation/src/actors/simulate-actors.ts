@@ -80,7 +80,7 @@ export async function simulateActors<Value>(
   const system = await world.complete('the start', ActorSystem.start(process.on(systemOptions)));
   try {
     const outcome = Promise.resolve(workload(system, simulationOf(world, process)));
-    const value = await world.complete('the workload', outcome, virtualMsMax);
+    const value = await world.complete('the workload', outcome, virtualMsMax, 'virtualMsMax');
     await world.complete('the stop', system.stop(), Number.POSITIVE_INFINITY);
     return { value, virtualMs: world.time.nowMs };
   } catch (error) {

@@ -38,6 +38,7 @@ export interface SimulatedClusterOptions {
   readonly clientLimits?: ClientOptions['limits'];
   /** Gets every frame under way; by default all are passed on at once. */
   readonly sorter?: Sorter;
+  readonly log?: SimulatedNodeOptions['log'];
 }
 
 /** How many faults of each kind were injected. */
@@ -118,6 +119,7 @@ export class SimulatedCluster {
       clockRate: clockRateOf?.(name) ?? 1,
       machine,
       modulesOf: this.#options.modulesOf,
+      log: this.#options.log,
       services: this.#services,
       replica: { ...replica, epoch, clusterId: this.clusterId },
       group,

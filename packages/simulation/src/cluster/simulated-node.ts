@@ -20,9 +20,11 @@ import {
   defineActor,
   errorFromData,
   invariant,
+  type Log,
   type NodeId,
   NodeRuntime,
   type Random,
+  silentLog,
 } from '@quorate/core';
 import {
   type CrashReport,
@@ -38,6 +40,7 @@ import { NodeClock } from './virtual-time.ts';
 export interface SimulatedNodeOptions extends DiskDriveOptions {
   readonly name: NodeId;
   readonly wallSkewMs: number;
+  readonly log?: Log | undefined;
   /** How fast the node's clocks run; default 1. */
   readonly clockRate?: number;
   readonly replica: Omit<OpenNodeOptions, 'fileSystem' | 'directory'>;
@@ -154,6 +157,7 @@ export class SimulatedNode extends DiskDrive {
     const runtime: NodeRuntime = new NodeRuntime({
       node: this.name,
       clock,
+      log: this.#options.log ?? silentLog,
       random: random.fork(`life ${this.#lives}`),
       onActorFailed: ({ error }) => this.#stopped(runtime, errorFromData(error)),
     });

@@ -32,6 +32,8 @@ const wallStartMs = Date.UTC(2026, 0, 1);
 export class VirtualTime {
   /** The thread that has run last in this step. The promises that it has resolved count as its code. */
   running: NodeClock | undefined;
+  /** How far all wall clocks have been set forward together, including those of later lives. */
+  skippedMs = 0;
   #nowMs = 0;
   #order = 0;
   #steps = 0;
@@ -252,7 +254,7 @@ export class NodeClock implements Clock {
   }
 
   wallMs(): number {
-    return wallStartMs + Math.floor(this.nowMs() + this.#wallSkewMs);
+    return wallStartMs + this.#time.skippedMs + Math.floor(this.nowMs() + this.#wallSkewMs);
   }
 
   after(delayMs: number, run: () => void): Timer {

@@ -36,7 +36,7 @@ export interface ClusterSimulationOptions<D extends AnyDefinition = StateMachine
   readonly calm?: readonly Calmable[];
   /** Overrides the replica timeouts and size limits that the seed would choose. */
   readonly tuning?: Partial<ReplicaTuning>;
-  /** The virtual time after which the workload counts as hung. Default: 600,000 (ten minutes). */
+  /** The virtual time after which the workload counts as hung, apart from that of `skip`. Default: 600,000 (ten minutes). */
   readonly virtualMsMax?: number;
   /** Whether to keep the whole trace instead of only its last lines. Default: `false`. */
   readonly keepTrace?: boolean;

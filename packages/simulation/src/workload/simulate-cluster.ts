@@ -49,7 +49,7 @@ export class SimulationFailure extends Error {
  *
  * Safety properties are checked after every step. When the workload returns, all faults end and the replicas must
  * converge on the same state. Real timers and I/O do not run during a simulation, so the workload must await only the
- * cluster's calls, `sleep` and `clock`.
+ * cluster's calls, `sleep`, `skip` and `clock`.
  *
  * @throws {@link SimulationFailure} if the workload throws or hangs, or a check fails.
  * @throws CodedError `ERR_OPTION_INVALID` or `ERR_MODULE_INVALID`.
@@ -84,7 +84,12 @@ export async function simulateCluster<Value, D extends AnyDefinition = StateMach
       isOver = true;
     });
     run.startSeededFaults();
-    await run.runUntil(() => isOver, options.virtualMsMax ?? 600_000, 'the workload did not end');
+    await run.runUntil(
+      () => isOver,
+      options.virtualMsMax ?? 600_000,
+      'the workload did not end',
+      'virtualMsMax',
+    );
     const value = await outcome;
     cluster.faults.stop();
     await run.finish();

@@ -184,6 +184,6 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
   /** Resolves after `durationMs` of virtual time, measured by this client's clock. */
   async sleep(durationMs: number): Promise<void> {
     if (!(durationMs >= 0)) throw optionInvalid('durationMs', durationMs, 'a number of milliseconds >= 0');
-    await new Promise<void>((resolve) => this.clock.after(durationMs, resolve));
+    await new Promise<void>((resolve) => this.#run.skips.after(this.#node.clock, durationMs, resolve));
   }
 }

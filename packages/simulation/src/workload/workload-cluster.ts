@@ -65,6 +65,16 @@ export class WorkloadCluster<D extends AnyDefinition = StateMachineDefinition> e
     return this.#run.waitFor(() => cluster.leader(group === undefined ? 0 : namedGroups.get(group)));
   }
 
+  /**
+   * Lets hours or weeks pass in a moment. It sets the wall clocks of all nodes and clients forward, stops at each timer,
+   * delayed job, retry, schedule and expiry on the way, and lets that work finish. It ends up to five seconds late.
+   * Live clients keep their leases, and the time does not count against `virtualMsMax`.
+   * @throws CodedError `ERR_OPTION_INVALID`, or `ERR_CONFLICT` while another skip is in progress.
+   */
+  skip(durationMs: number): Promise<void> {
+    return this.#run.skips.skip(durationMs);
+  }
+
   /** Changes the members or the algorithm, like `Cluster.reconfigure`. The algorithm can also be a path. */
   async reconfigure(order: EpochOrder, options: ChangeOptions = {}): Promise<number> {
     return this.#run.app.orders.reconfigure(withAlgorithmSource(order), options);

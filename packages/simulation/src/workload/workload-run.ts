@@ -18,7 +18,9 @@ import {
   optionInvalid,
   type Random,
   seededRandom,
+  silentLog,
 } from '@quorate/core';
+import { ProcessWarnings } from '@quorate/core/internal';
 import { algorithmSource, loadSimulatedProtocol } from '../algorithms.ts';
 import { calmable, calmNetwork, drawCircumstances } from '../cluster/circumstances.ts';
 import type { FaultInjector } from '../cluster/fault-injector.ts';
@@ -34,6 +36,7 @@ import { watchedCluster } from '../cluster/watched-cluster.ts';
 import { LeaseTimeWatch } from './lease-time-watch.ts';
 import { type ClusterSimulationOptions, workloadStrikeKinds } from './options.ts';
 import { Releases } from './releases.ts';
+import { TimeSkip } from './time-skip.ts';
 
 /** The time without faults between two plans, in which a workload gets on. */
 const betweenPlansMs = 1_500;
@@ -41,6 +44,8 @@ const betweenPlansMs = 1_500;
 const settleMsMax = 60_000;
 /** A nonce of 64 characters holds the name of its client and two random numbers. */
 const clientNameLengthMax = 16;
+/** The other warnings of a node describe the faults that the simulation injects. */
+const aboutActors = /durable actors "|of the actor "/;
 
 /** The hand-over steps of one client: those of its `spawn` calls, and those of the services that its controller runs. */
 export interface ClientHandOvers {
@@ -58,6 +63,11 @@ export class WorkloadRun {
   readonly actors: ReadonlyMap<string, ServiceActorDefinition>;
   readonly cluster: SimulatedCluster;
   readonly injector: FaultInjector;
+  readonly skips: TimeSkip;
+  readonly warnings = new ProcessWarnings(
+    { nowMs: () => this.time.nowMs + this.time.skippedMs },
+    { advice: 'fix these first' },
+  );
   readonly clients = new Map<NodeId, ClientNode & { readonly stopping: AbortController }>();
   /** Their numbers by name, also where the creator got no answer. */
   readonly namedGroups = new Map<string, number>();
@@ -113,6 +123,7 @@ export class WorkloadRun {
         restartClient: () => invariant(false, 'the seed restarts no client of a workload'),
       },
       clockRateOf,
+      log: { ...silentLog, warn: (line) => aboutActors.test(line) && this.warnings.emit(line) },
       failed: (node, error) => this.#failed(node, error),
       modulesOf: (node) => {
         const { machine, machines } = this.releases.of(node);
@@ -131,6 +142,7 @@ export class WorkloadRun {
     });
     this.cluster = cluster;
     this.injector = injector;
+    this.skips = new TimeSkip(time, cluster);
     this.#safety = safety;
   }
 
@@ -259,12 +271,14 @@ export class WorkloadRun {
   }
 
   /** Lets time pass. @throws what did not hold */
-  async runUntil(isOver: () => boolean, withinMs: number, otherwise: string): Promise<void> {
+  async runUntil(isOver: () => boolean, withinMs: number, otherwise: string, option?: string): Promise<void> {
     await this.time.settle();
     const violation = await runPhase(this.time, {
       isOver,
       withinMs,
       otherwise,
+      option,
+      exemptMs: () => this.skips.spentMs,
       check: () => this.#failure ?? this.#safety.check() ?? this.#leaseTime.violation,
       describe: () => describeReplicas(this.cluster.nodes, this.#groupNumbers()),
     });

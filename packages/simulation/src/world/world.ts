@@ -76,13 +76,19 @@ export class World {
   }
 
   /** Lets time pass. @throws what did not hold */
-  async runUntil(isOver: () => boolean, otherwise: string, withinMs = settleMsMax): Promise<void> {
+  async runUntil(
+    isOver: () => boolean,
+    otherwise: string,
+    withinMs = settleMsMax,
+    option?: string,
+  ): Promise<void> {
     await this.time.settle();
     const check = (): string | undefined => this.#violation ?? this.check();
     const violation = await runPhase(this.time, {
       isOver,
       otherwise,
       withinMs,
+      option,
       check,
       describe: this.describe,
     });
@@ -94,12 +100,12 @@ export class World {
   }
 
   /** Lets time pass until `work` has settled. @throws its error, or what did not hold */
-  async complete<T>(what: string, work: Promise<T>, withinMs?: number): Promise<T> {
+  async complete<T>(what: string, work: Promise<T>, withinMs?: number, option?: string): Promise<T> {
     let isOver = false;
     void Promise.allSettled([work]).then(() => {
       isOver = true;
     });
-    await this.runUntil(() => isOver, `${what} did not complete`, withinMs);
+    await this.runUntil(() => isOver, `${what} did not complete`, withinMs, option);
     return work;
   }
 

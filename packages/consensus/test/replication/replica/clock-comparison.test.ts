@@ -39,15 +39,18 @@ test('the old reading does not confirm a jump of the own clock', () => {
   expect(comparison.read(peers)).toMatchObject({ verdict: 'pending', reachedMs: trueMs });
 });
 
-test.each([false, true])('answers from before all clocks were set are discarded; asked again: %s', (asksAgain) => {
-  const own = { nowMs: 0, aheadMs: 0 };
-  const clock = { nowMs: () => own.nowMs, wallMs: () => trueMs + own.nowMs + own.aheadMs };
-  const comparison = new ClockComparison(clock, () => undefined);
-  for (const peer of peers) comparison.takeTurn(peer, 0);
-  Object.assign(own, { nowMs: 2, aheadMs: dayMs });
-  if (asksAgain) for (const peer of peers) comparison.takeTurn(peer, 0);
-  for (const peer of peers) comparison.answered(peer, 0, trueMs);
-  expect(comparison.read(peers).verdict).toBe('pending');
-  comparison.answered('b', 2, clock.wallMs());
-  expect(comparison.read(peers)).toEqual({ verdict: 'agreed', ms: clock.wallMs() });
-});
+test.each([false, true])(
+  'answers from before all clocks were set are discarded; asked again: %s',
+  (asksAgain) => {
+    const own = { nowMs: 0, aheadMs: 0 };
+    const clock = { nowMs: () => own.nowMs, wallMs: () => trueMs + own.nowMs + own.aheadMs };
+    const comparison = new ClockComparison(clock, () => undefined);
+    for (const peer of peers) comparison.takeTurn(peer, 0);
+    Object.assign(own, { nowMs: 2, aheadMs: dayMs });
+    if (asksAgain) for (const peer of peers) comparison.takeTurn(peer, 0);
+    for (const peer of peers) comparison.answered(peer, 0, trueMs);
+    expect(comparison.read(peers).verdict).toBe('pending');
+    comparison.answered('b', 2, clock.wallMs());
+    expect(comparison.read(peers)).toEqual({ verdict: 'agreed', ms: clock.wallMs() });
+  },
+);

@@ -1,0 +1,166 @@
+/**
+ * Lets days pass in a simulation, by setting all wall clocks forward whenever nothing is due. The monotonic clocks count
+ * only the seconds between those jumps, so no election timeout or lease notices them.
+ */
+import { type OpenedReplica, wallSkewMsMax } from '@quorate/consensus/internal';
+import { CodedError, optionInvalid, type Timer } from '@quorate/core';
+import type { SimulatedCluster } from '../cluster/simulated-cluster.ts';
+import type { NodeClock, VirtualTime } from '../cluster/virtual-time.ts';
+
+const stepMs = 250;
+/** The work of a stop counts as finished when no group has applied an entry for this long. */
+const quietMs = 1_000;
+/** A cluster that is always busy, or has no leader, is not awaited for longer at a stop. */
+const busyMsMax = 10_000;
+/** At the end it is awaited for these times. The lower one covers the nodes' skew, so a timer that is set for the end runs. */
+const overrunMs = { min: 2_000, max: 5_000 };
+/** While there are leases, so much of a skip passes without a jump, so that those of killed clients expire. */
+const leasesMs = 60_000;
+/** A task that has run for longer probably waits for its test. */
+const taskMsMax = 600_000;
+/** A shorter sleep is no stop, or a loop that polls would prevent every jump. */
+const sleepMsMin = 60_000;
+/** Work that stays due for this long would never let the skip end. */
+const overdueMsMax = 120_000;
+const centuryMs = 36_525 * 86_400_000;
+
+interface Sleeper {
+  readonly clock: NodeClock;
+  readonly untilWallMs: number;
+  readonly wake: () => void;
+  timer: Timer;
+}
+
+export class TimeSkip {
+  /** The virtual time that skips have taken. */
+  spentMs = 0;
+  readonly #time: VirtualTime;
+  readonly #cluster: SimulatedCluster;
+  readonly #tasks = new Set<{ readonly untilMs: number }>();
+  readonly #sleepers = new Set<Sleeper>();
+  #isSkipping = false;
+
+  constructor(time: VirtualTime, cluster: SimulatedCluster) {
+    this.#time = time;
+    this.#cluster = cluster;
+  }
+
+  /** The clocks do not jump while a task runs. */
+  noteTask(ended: Promise<unknown>): void {
+    const task = { untilMs: this.#time.nowMs + taskMsMax };
+    this.#tasks.add(task);
+    void Promise.allSettled([ended]).then(() => this.#tasks.delete(task));
+  }
+
+  /** Like `clock.after`, except that the time that is skipped counts for a long delay. */
+  after(clock: NodeClock, delayMs: number, run: () => void): void {
+    if (delayMs < sleepMsMin) return void clock.after(delayMs, run);
+    const wake = (): void => {
+      if (this.#sleepers.delete(sleeper)) run();
+    };
+    const sleeper = { clock, untilWallMs: clock.wallMs() + delayMs, wake, timer: clock.after(delayMs, wake) };
+    this.#sleepers.add(sleeper);
+  }
+
+  async skip(durationMs: number): Promise<void> {
+    if (!(typeof durationMs === 'number' && durationMs >= 0 && durationMs <= centuryMs))
+      throw optionInvalid('durationMs', durationMs, 'a number of milliseconds from 0 to 100 years');
+    if (this.#isSkipping)
+      throw new CodedError('ERR_CONFLICT', 'another skip is in progress: await it first', {});
+    this.#isSkipping = true;
+    try {
+      const time = this.#time;
+      const endMs = time.nowMs + time.skippedMs + durationMs;
+      const leftMs = (): number => endMs - time.nowMs - time.skippedMs;
+      while (leftMs() > Math.max(0, durationMs - leasesMs) && this.#hasLeases()) await this.#step();
+      for (await this.#finishDueWork(leftMs); leftMs() > 0; await this.#finishDueWork(leftMs))
+        this.#jump(Math.ceil(Math.min(leftMs(), this.#untilDueMs(), ...this.#sleepsLeftMs())));
+      if (-leftMs() < overrunMs.min) {
+        while (-leftMs() < overrunMs.min - quietMs) await this.#step();
+        await this.#finishDueWork(leftMs);
+      }
+    } finally {
+      this.#isSkipping = false;
+    }
+  }
+
+  async #finishDueWork(leftMs: () => number): Promise<void> {
+    let [idleMs, unchangedMs, overdueMs] = [0, 0, 0];
+    while (unchangedMs < quietMs && idleMs < busyMsMax && -leftMs() < overrunMs.max) {
+      const before = this.#progress();
+      await this.#step();
+      const isDue = this.#untilDueMs() <= 0;
+      const isWorking = isDue || [...this.#tasks].some(({ untilMs }) => untilMs > this.#time.nowMs);
+      const isUnchanged = !isWorking && before !== undefined && before === this.#progress();
+      idleMs = isWorking ? 0 : idleMs + stepMs;
+      unchangedMs = isUnchanged ? unchangedMs + stepMs : 0;
+      overdueMs = isDue ? overdueMs + stepMs : 0;
+      if (overdueMs > overdueMsMax)
+        throw new Error(
+          `skip cannot continue, because work has been due for ${overdueMsMax / 1_000} s without a break. ` +
+            'Look for actors that send messages endlessly, or for a fault that stops the leader',
+        );
+    }
+  }
+
+  async #step(): Promise<void> {
+    this.spentMs += stepMs;
+    await new Promise<void>((resolve) => this.#time.after(stepMs, resolve));
+    this.#synchronizeIfDisputed();
+  }
+
+  #jump(byMs: number): void {
+    this.#time.skippedMs += byMs;
+    for (const sleeper of this.#sleepers) {
+      const { clock, untilWallMs, wake, timer } = sleeper;
+      timer.cancel();
+      sleeper.timer = clock.after(Math.max(0, untilWallMs - clock.wallMs()), wake);
+    }
+  }
+
+  /** The faults of a seed let clocks drift apart for good, and then nothing would become due. This stands for NTP. */
+  #synchronizeIfDisputed(): void {
+    const nodes = this.#cluster.nodes.filter(({ opened }) => opened !== undefined);
+    const dateMs = this.#dateMs();
+    const close = nodes.filter(({ clock }) => Math.abs(clock.wallMs() - dateMs) < wallSkewMsMax - stepMs);
+    if (2 * close.length > this.#cluster.nodes.length) return;
+    for (const node of nodes) node.jumpWallClock(dateMs - node.clock.wallMs());
+  }
+
+  /** The median of the nodes' clocks, which differs from the clients' after `jumpClock`. */
+  #dateMs(): number {
+    const times = this.#cluster.nodes.map(({ clock }) => clock.wallMs()).sort((one, other) => one - other);
+    return times[times.length >> 1] as number;
+  }
+
+  #untilDueMs(): number {
+    const times = this.#leaders().flatMap((leader) => leader?.state.wallTime?.wakeAtMs() ?? []);
+    return Math.min(...times) - this.#dateMs();
+  }
+
+  /** A sleep that is over belongs to a client that was paused or killed. */
+  #sleepsLeftMs(): number[] {
+    const all = Array.from(this.#sleepers, ({ clock, untilWallMs }) => untilWallMs - clock.wallMs());
+    return all.filter((ms) => ms > 0);
+  }
+
+  #hasLeases(): boolean {
+    return this.#leaders().some((leader) => Number.isFinite(leader?.state.wakeAtMs()));
+  }
+
+  /** It changes with every entry. Undefined while a group has no leader. */
+  #progress(): string | undefined {
+    const indexes = this.#leaders().map((leader) => leader?.state.appliedIndex);
+    return indexes.includes(undefined) ? undefined : indexes.join();
+  }
+
+  /** For each group, the replica of its leader, if it has one. */
+  #leaders(): (OpenedReplica | undefined)[] {
+    const cluster = this.#cluster;
+    const groups = cluster.nodes.flatMap(({ replicas }) => Array.from(replicas, ({ group }) => group));
+    return Array.from(new Set([0, ...groups]), (group) => {
+      const leader = cluster.leader(group);
+      return leader && cluster.node(leader).openedOf(group);
+    });
+  }
+}
