@@ -40,7 +40,7 @@ import {
   type ScheduleOptions,
 } from './queue/queue-options.ts';
 import { requireWorkers } from './require-workers.ts';
-import type { TaskDefinition } from './task.ts';
+import type { TaskDefinition, TaskUrl } from './task.ts';
 import { checkAttemptTimeout } from './timed-attempt.ts';
 import { Wakeup } from './wakeup.ts';
 import { type WorkerMessage, workersName } from './worker-actor.ts';
@@ -231,7 +231,11 @@ export class Jobs implements AsyncDisposable {
    * const path = await jobs.run<string>(resize, '/photos/7.jpg', { id: 'resize-7', retries: 5 });
    * ```
    */
-  async run<Out = unknown>(task: URL, input: unknown, options: RunOptions = {}): Promise<Out> {
+  async run<Out = unknown, In = unknown>(
+    task: TaskUrl<TaskDefinition<In, Out>>,
+    input: NoInfer<In>,
+    options: RunOptions = {},
+  ): Promise<Out> {
     const work = this.#admit(task, options, allowed.run);
     const { id, onProgress, signal } = options;
     if (id !== undefined) checkName('id', id);
@@ -270,9 +274,9 @@ export class Jobs implements AsyncDisposable {
    * for await (const result of jobs.map<number>(square, [1, 2, 3])) console.log(result); // 1, 4, 9
    * ```
    */
-  map<Out = unknown>(
-    task: URL,
-    inputs: Iterable<unknown> | AsyncIterable<unknown>,
+  map<Out = unknown, In = unknown>(
+    task: TaskUrl<TaskDefinition<In, Out>>,
+    inputs: Iterable<NoInfer<In>> | AsyncIterable<NoInfer<In>>,
     options: MapOptions = {},
   ): AsyncIterable<Out> {
     try {
@@ -309,7 +313,11 @@ export class Jobs implements AsyncDisposable {
    * const id = await jobs.enqueue(sendMail, { to: 'ada@example.com' }, { queue: 'mail', delayMs: 60_000 });
    * ```
    */
-  enqueue(task: URL, input: unknown, options: EnqueueOptions = {}): Promise<string> {
+  enqueue<In = unknown>(
+    task: TaskUrl<TaskDefinition<In>>,
+    input: NoInfer<In>,
+    options: EnqueueOptions = {},
+  ): Promise<string> {
     return this.#queues.enqueue(task, input, options);
   }
 
@@ -415,7 +423,12 @@ export class Jobs implements AsyncDisposable {
    * await jobs.schedule('digest', sendDigest, null, { cron: '0 9 * * MON-FRI', timezone: 'Europe/Berlin' });
    * ```
    */
-  schedule(name: string, task: URL, input: unknown, options: ScheduleOptions): Promise<void> {
+  schedule<In = unknown>(
+    name: string,
+    task: TaskUrl<TaskDefinition<In>>,
+    input: NoInfer<In>,
+    options: ScheduleOptions,
+  ): Promise<void> {
     return this.#queues.schedule(name, task, input, options);
   }
 

@@ -74,6 +74,24 @@ export interface TaskDefinition<In = unknown, Out = unknown> {
   run(input: In, context: TaskContext): Out | Promise<Out>;
 }
 
+declare const taskKey: unique symbol;
+
+/**
+ * The URL of a task's module, with the types of the task. Calls that get it check their input, and know their result.
+ *
+ * @example
+ * ```ts
+ * import type { TaskUrl } from 'quorate/services';
+ * import type mail from './mail.js';
+ *
+ * const mailUrl: TaskUrl<typeof mail> = new URL('./mail.js', import.meta.url);
+ * ```
+ */
+export interface TaskUrl<Task extends TaskDefinition = TaskDefinition> extends URL {
+  /** Exists only for the compiler. */
+  readonly [taskKey]?: Task;
+}
+
 /**
  * Defines a task for {@link Jobs}. Make the result the default export of a module, and pass that module's URL
  * to {@link Jobs.run} or {@link Jobs.map}.
