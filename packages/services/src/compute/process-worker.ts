@@ -57,7 +57,11 @@ export class ProcessWorker {
     const host = { cluster, clock: cluster.clock, log };
     const runner = plan.threads
       ? new ThreadPool(host, settings)
-      : new EventLoopRunner(host, appTasks(cluster, plan.replacements, settings.root));
+      : new EventLoopRunner(
+          host,
+          appTasks(cluster, plan.replacements, settings.root),
+          environmentOf(cluster).simulation?.noteTask,
+        );
     this.plan = plan;
     this.#cluster = cluster;
     this.#loop = new WorkerLoop({ cluster, settings, queues: plan.queues, runner, warn });

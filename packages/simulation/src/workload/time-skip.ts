@@ -10,8 +10,10 @@ import type { NodeClock, VirtualTime } from '../cluster/virtual-time.ts';
 const stepMs = 250;
 /** The work of a stop counts as finished when no group has applied an entry for this long. */
 const quietMs = 1_000;
-/** A cluster that is always busy, or has no leader, is not awaited for longer at a stop. */
-const busyMsMax = 10_000;
+/** For this long after a fault, work may be waiting for a timeout although the cluster is quiet. */
+const recoveryMs = 20_000;
+/** A cluster that never becomes quiet is not awaited for longer at a stop. */
+const busyMsMax = 20_000;
 /** At the end it is awaited for these times. The lower one covers the nodes' skew, so a timer that is set for the end runs. */
 const overrunMs = { min: 2_000, max: 5_000 };
 /** While there are leases, so much of a skip passes without a jump, so that those of killed clients expire. */
@@ -38,9 +40,12 @@ export class TimeSkip {
   readonly #cluster: SimulatedCluster;
   readonly #tasks = new Set<{ readonly untilMs: number }>();
   readonly #sleepers = new Set<Sleeper>();
+  readonly #faultCount: () => number;
+  #faults = { count: 0, overAtMs: 0 };
   #isSkipping = false;
 
-  constructor(time: VirtualTime, cluster: SimulatedCluster) {
+  constructor(time: VirtualTime, cluster: SimulatedCluster, faultCount: () => number) {
+    this.#faultCount = faultCount;
     this.#time = time;
     this.#cluster = cluster;
   }
@@ -148,8 +153,11 @@ export class TimeSkip {
     return this.#leaders().some((leader) => Number.isFinite(leader?.state.wakeAtMs()));
   }
 
-  /** It changes with every entry. Undefined while a group has no leader. */
+  /** It changes with every entry. Undefined while a group has no leader, and after a fault. */
   #progress(): string | undefined {
+    const count = this.#faultCount();
+    if (count !== this.#faults.count) this.#faults = { count, overAtMs: this.#time.nowMs + recoveryMs };
+    if (this.#time.nowMs < this.#faults.overAtMs) return undefined;
     const indexes = this.#leaders().map((leader) => leader?.state.appliedIndex);
     return indexes.includes(undefined) ? undefined : indexes.join();
   }

@@ -61,7 +61,9 @@ export class WorkloadClient<D extends AnyDefinition = StateMachineDefinition> im
     this.stopped = stopped;
     provideEnvironment(this, {
       nonce: () => `${run.nonces.next()} ${run.nonces.next()}`,
+      warn: (line) => run.warnings.emit(line),
       simulation: {
+        noteTask: (ended) => run.skips.noteTask(ended),
         hasActor: (actor) => run.actors.has(actor),
         standStillFor: (work) => run.time.standStillFor(work),
       },

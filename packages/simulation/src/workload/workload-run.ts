@@ -142,7 +142,11 @@ export class WorkloadRun {
     });
     this.cluster = cluster;
     this.injector = injector;
-    this.skips = new TimeSkip(time, cluster);
+    this.skips = new TimeSkip(time, cluster, () =>
+      [...Object.values(injector.counts), ...Object.values(cluster.counts)].reduce(
+        (sum, count) => sum + count,
+      ),
+    );
     this.#safety = safety;
   }
 

@@ -13,6 +13,8 @@ export interface Environment extends Capabilities {
   readonly simulation?: {
     /** Whether `spawn` finds a service actor of this name. */
     hasActor(name: string): boolean;
+    /** Makes `skip` wait for a task that has started. */
+    noteTask(ended: Promise<unknown>): void;
     /** Stops virtual time until real work, such as an import, has ended. */
     standStillFor<T>(work: () => Promise<T>): Promise<T>;
   };

@@ -23,13 +23,15 @@ const sliceMs = 10;
 export class EventLoopRunner implements TaskRunner {
   readonly #context: TaskHost;
   readonly #load: TaskLoader;
+  readonly #onStart: ((ended: Promise<unknown>) => void) | undefined;
   readonly #files: NodeFiles;
   readonly #warnings: RareWarnings;
   #spentMs = 0;
   /** No task begins while this is set. */
   #yielding: Promise<void> | undefined;
 
-  constructor(context: TaskHost, load: TaskLoader) {
+  constructor(context: TaskHost, load: TaskLoader, onStart?: (ended: Promise<unknown>) => void) {
+    this.#onStart = onStart;
     this.#context = context;
     this.#load = load;
     this.#files = new NodeFiles(context);
@@ -75,6 +77,7 @@ export class EventLoopRunner implements TaskRunner {
         earlier.push(own);
       }
     };
+    this.#onStart?.(outcome);
     void runAll();
     return {
       outcome,
