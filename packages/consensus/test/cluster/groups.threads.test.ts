@@ -6,6 +6,7 @@ import { readSealed, writeSealed } from '@quorate/storage';
 import { describe, expect } from 'vitest';
 import { test } from '../platforms/both-platforms.ts';
 import { platform } from '../platforms/test-platform.ts';
+import { sleep } from '../platforms/waiting.ts';
 import { algorithms, eventually, type Ledger, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const other = { raft: 'multi-paxos', 'multi-paxos': 'raft' } as const;
@@ -71,6 +72,8 @@ describe.each(algorithms)('%s', (algorithm) => {
     await write(groups, 'one');
     const hung = groups[0]?.status().leader as string;
     await Promise.all(groups.map((group) => group.transferLeadership(hung, patient)));
+    // A group that has not quiesced yet would miss its leader's heartbeats by itself.
+    await sleep(2_000);
     await cluster.faults.pause(hung);
     // No calls are made meanwhile, so the node is only missed by its silence.
     const leaders = (): (string | undefined)[] => groups.map((group) => group.status().leader);
