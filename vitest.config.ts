@@ -156,7 +156,7 @@ function onBuild(
       include,
       exclude: [...exclude, ...skipped],
       server,
-      env,
+      env: { ...env, QUORATE_TEST_MODE: isInCi ? 'ci' : '' },
       setupFiles,
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,

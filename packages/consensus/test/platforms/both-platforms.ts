@@ -26,8 +26,8 @@ type Definition<Given extends unknown[]> = [Body<Given>] | [CaseOptions, Body<Gi
 type Run = (body: Body<[context: CaseContext]>) => Promise<void>;
 type Spread<Row> = [Row] extends [readonly unknown[]] ? [...Row] : [Row];
 
-/** The variable comes from `.env.ci`. */
-export const isInCi = process.env['VITE_QUORATE_MODE'] === 'ci';
+/** `vitest.config.ts` sets the variable, because its projects do not inherit `--mode`. */
+export const isInCi = process.env['QUORATE_TEST_MODE'] === 'ci';
 const seed = Number(process.env['QUORATE_WORLD_SEED'] ?? 1);
 const virtualMsMax = 300_000;
 
