@@ -56,3 +56,10 @@ test('core actors keep to their model', async () => {
 test('a stop may reach its deadline while the factory of a child is running', async () => {
   expect(violationsOf(await play(168))).toEqual([]);
 });
+
+test.each([366, 451, 3447, 3836, 4275])(
+  'an ask may expire on its way through a pool (seed %i)',
+  async (seed) => {
+    expect(violationsOf(await play(seed))).toEqual([]);
+  },
+);

@@ -56,8 +56,9 @@ const rules: Readonly<Record<string, Rule>> = {
       if (handlings.length > 0 || wasStashed || wasShed || abortedAt !== never) continue;
       if (metDeath(journal, message) || wasSentAfterOutage(journal, message)) continue;
       const receiver = journal.lives.find((life) => mustReceive(journal, life, message));
-      // An ask that is dropped after its deadline has nobody left to tell.
-      if (receiver?.hasSmallMailbox && codeOf(outcome) === 'ERR_ASK_TIMEOUT') continue;
+      // An ask that is dropped after its deadline has nobody left to tell. A pool drops it if a member returns it.
+      const mayDrop = receiver?.hasSmallMailbox || isPool(journal, message.to);
+      if (mayDrop && codeOf(outcome) === 'ERR_ASK_TIMEOUT') continue;
       if (receiver !== undefined) yield `${show(message)} did not reach ${showLife(receiver)}`;
     }
   },
