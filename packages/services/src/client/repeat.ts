@@ -13,6 +13,11 @@ export interface Retrying {
   readonly warn: (message: string) => void;
   /** Called once for a series of failures. */
   readonly report?: (error: unknown) => void;
+  /**
+   * Called at once for each failure whose message differs from the one before it in the series. It is for steps that
+   * outwait a failover and can run for days, so that each failure matters and a series may never end.
+   */
+  readonly reportCause?: (error: unknown) => void;
   /** The pause after a failure, or 0 if the step begins with its own. By default it grows with the series. */
   readonly retryAfterMs?: number;
   /** By default `ERR_NOT_FOUND` ends the work, because it means that the group has been removed. */
@@ -21,10 +26,11 @@ export interface Retrying {
 
 /** Runs a step until it returns `'done'`, the signal aborts, or its group is removed. It never rejects. */
 export async function repeat(
-  { clock, signal, warn, report, retryAfterMs, retriesNotFound = false }: Retrying,
+  { clock, signal, warn, report, reportCause, retryAfterMs, retriesNotFound = false }: Retrying,
   step: () => Promise<unknown>,
 ): Promise<void> {
   let hasWarned = false;
+  let lastCause = '';
   for (let failures = 0; !signal.aborted; ) {
     try {
       if ((await step()) === 'done') return;
@@ -35,7 +41,8 @@ export async function repeat(
       if (code === undefined && !hasWarned) {
         hasWarned = true;
         warn(`background work has failed unexpectedly, and is retried: ${stack ?? messageOf(error)}`);
-      }
+      } else if (failures === 0 || messageOf(error) !== lastCause) reportCause?.(error);
+      lastCause = messageOf(error);
       if (++failures === failuresBeforeReport) report?.(error);
       const pauseMs =
         retryAfterMs ?? Math.min(growingPauseMs.first * Math.ceil(failures / 10), growingPauseMs.max);

@@ -42,13 +42,14 @@ export class TunedWork<Settings extends Record<string, number>> {
   ): Promise<void> {
     const { clock } = cluster;
     const { warn } = environmentOf(cluster);
-    const report = (error: unknown): void =>
+    const reportCause = (error: unknown): void =>
       warn(`restarting the background repair after an error: ${messageOf(error)}`);
     while (!signal.aborted) {
       using call = new Call(clock, {}).endsWith(signal);
       this.#calls.add(call);
-      await repeat({ clock, signal: call.signal, warn, report, retryAfterMs, retriesNotFound: true }, () =>
-        work(this.#settings, call),
+      await repeat(
+        { clock, signal: call.signal, warn, reportCause, retryAfterMs, retriesNotFound: true },
+        () => work(this.#settings, call),
       );
       this.#calls.delete(call);
     }

@@ -73,7 +73,11 @@ export class WorkerLoop {
       clock: cluster.clock,
       signal: call.signal,
       warn,
-      report: (error: unknown) => warn('restarting the job worker after an error', messageOf(error)),
+      reportCause(error: unknown): void {
+        // A lost lease has its own warning.
+        if (!hasCode(error, 'ERR_LEASE_EXPIRED'))
+          warn('restarting the job worker after an error', messageOf(error));
+      },
       retryAfterMs,
       retriesNotFound: true,
     };

@@ -44,6 +44,13 @@ test('a short outage is not reported, and each long one is reported once', async
   expect(await run(errors)).toMatchObject({ reportedAt: [8, 18], warnings: [] });
 });
 
+test('a new cause is reported at once, also in a series that has been reported', async () => {
+  const full = new CodedError('ERR_DISK_FULL', 'no room', {});
+  const causes: unknown[] = [];
+  await run([...outages(5), full, full, null, full], { reportCause: (error) => causes.push(error) });
+  expect(causes).toEqual([outage, full, full]);
+});
+
 test('the pause grows up to a limit, unless it is given', async () => {
   const { pausesMs } = await run(outages(120));
   expect([pausesMs[0], pausesMs[10], pausesMs[119]]).toEqual([500, 1_000, 5_000]);

@@ -1,5 +1,5 @@
 import { provideEnvironment } from '@quorate/consensus/internal';
-import { type Clock, systemClock } from '@quorate/core';
+import { type Clock, CodedError, systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { TunedWork } from '../../src/client/tuned-work.ts';
 
@@ -11,9 +11,12 @@ test('background work that throws is reported and restarted', async () => {
   provideEnvironment(cluster, { warn: (line) => void warnings.push(line) });
   let runs = 0;
   await new TunedWork({}).run(cluster, stop.signal, async () => {
-    if (++runs === 2) stop.abort();
-    throw new Error('unexpected');
+    if (++runs === 3) stop.abort();
+    throw runs === 1 ? new Error('unexpected') : new CodedError('ERR_DISK_FULL', 'no room', {});
   });
-  expect(runs).toBe(2);
-  expect(warnings).toEqual([expect.stringContaining('is retried: Error: unexpected')]);
+  expect(runs).toBe(3);
+  expect(warnings).toEqual([
+    expect.stringContaining('is retried: Error: unexpected'),
+    'restarting the background repair after an error: no room',
+  ]);
 });

@@ -122,13 +122,13 @@ export function keepPlanning(
   call: Call,
   warn: (line: string, error?: string) => void,
 ): Promise<void> {
-  const report = (error: unknown): void =>
+  const reportCause = (error: unknown): void =>
     warn('the next tick of a schedule could not be planned', messageOf(error));
   const retrying = {
     clock: root.clock,
     signal: call.signal,
     warn,
-    report,
+    reportCause,
     retryAfterMs,
     retriesNotFound: true,
   };
