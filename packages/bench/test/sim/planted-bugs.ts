@@ -371,6 +371,11 @@ export const plantedBugs: readonly PlantedBug[] = [
         'services/src/actors/store/busy-rows.ts#BusyRows#add',
         (add) => (self, id, row) => self.get(id) === undefined && add.call(self, id, row),
       ),
+      // Its place keeps the former state. An empty one would fail the first read, without any check.
+      method(
+        'services/src/actors/store/tree.ts#Tree#set',
+        (set) => (self, key, value) => !(key[0] === 'a' && value === '') && set.call(self, key, value),
+      ),
     ],
     way: 'one-process',
     features: ['catalog'],

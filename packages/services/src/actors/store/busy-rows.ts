@@ -4,6 +4,9 @@
  *
  * While a young generation fills, the rows of the old one return to their places in the order of their keys. Replicas
  * may differ in all of this, because no result depends on it.
+ *
+ * Backups copy the pages, so no former version of a row may stay in them. The place of a busy row is therefore current
+ * or empty, and an old slot is emptied as soon as its row is elsewhere.
  */
 import type { Pages } from '@quorate/consensus/internal';
 import { type Bytes, beyond, textKey, textOf, u32 } from './bytes.ts';
@@ -19,9 +22,11 @@ export interface RowFormat<Row> {
 
 interface Slot<Row> {
   readonly number: number;
-  /** Undefined after a deletion. Then the row's own place decides. */
+  /** Undefined once the row is deleted or has left the old generation. Then a young slot or the row's own place decides. */
   row: Row | undefined;
   isWritten: boolean;
+  /** What the row's own place holds. */
+  place: 'current' | 'empty' | 'unknown';
 }
 
 const slotBytes = 100;
@@ -36,6 +41,7 @@ export class BusyRows<Row> {
   #old: Map<string, Slot<Row>>;
   /** Sorted. The first `returned` of them are in their places. */
   #oldIds: readonly string[];
+  #mayHaveCopies = true;
 
   constructor(shelves: TreeShelves, format: RowFormat<Row>) {
     this.#pages = shelves.pages;
@@ -68,17 +74,24 @@ export class BusyRows<Row> {
   }
 
   update(id: string, row: Row): void {
+    if (this.#mayHaveCopies) this.#eraseCopies();
     const counts = this.#counts;
     const slot = this.#young.get(id);
     counts.bytes += this.#format.heapBytesOf(row);
     if (slot === undefined) {
-      const added = { number: counts.slots++, row, isWritten: false };
+      const place = this.#old.get(id)?.place === 'empty' ? 'empty' : 'current';
+      // The page has to change anyway, and a row that changes only once then need not return.
+      if (place === 'current') this.add(id, row);
+      this.#emptyOldSlot(id);
+      const added: Slot<Row> = { number: counts.slots++, row, isWritten: false, place };
       counts.bytes += slotBytes + id.length;
       this.#young.set(id, added);
       // Otherwise the next save would block the thread for all new slots.
       this.#write(counts.half, id, added);
     } else {
       if (slot.row !== undefined) counts.bytes -= this.#format.heapBytesOf(slot.row);
+      if (slot.place !== 'empty') this.#tree.set(placeOf(id), '');
+      slot.place = 'empty';
       slot.row = row;
       slot.isWritten = false;
     }
@@ -89,12 +102,10 @@ export class BusyRows<Row> {
   }
 
   delete(id: string): void {
+    if (this.#mayHaveCopies) this.#eraseCopies();
     this.#tree.delete(placeOf(id));
-    for (const [age, slot] of [this.#young.get(id), this.#old.get(id)].entries()) {
-      if (slot === undefined) continue;
-      slot.row = undefined;
-      this.#write(this.#counts.half ^ age, id, slot);
-    }
+    this.#empty(this.#counts.half, id, this.#young.get(id));
+    this.#emptyOldSlot(id);
   }
 
   #busy(id: string): Row | undefined {
@@ -102,8 +113,30 @@ export class BusyRows<Row> {
   }
 
   #return(id: string): void {
-    const row = this.#old.get(id)?.row;
-    if (row !== undefined && !this.#young.has(id)) this.add(id, row);
+    const slot = this.#old.get(id);
+    if (slot?.row !== undefined && slot.place !== 'current') this.add(id, slot.row);
+    this.#emptyOldSlot(id);
+  }
+
+  #emptyOldSlot(id: string): void {
+    this.#empty(1 - this.#counts.half, id, this.#old.get(id));
+  }
+
+  #empty(half: number, id: string, slot: Slot<Row> | undefined): void {
+    if (slot?.row === undefined) return;
+    slot.row = undefined;
+    slot.place = 'unknown';
+    this.#write(half, id, slot);
+  }
+
+  /** The pages may come from release 0.4.0, which leaves rows in the slots that it no longer needs. */
+  #eraseCopies(): void {
+    const { half, slots, returned } = this.#counts;
+    this.#mayHaveCopies = false;
+    for (const [at, id] of this.#oldIds.entries())
+      if (at < returned || this.#young.has(id)) this.#emptyOldSlot(id);
+    for (const [key, bytes] of this.#tree.range(slotKey(half, slots), slotKey(half + 1, 0)))
+      if (bytes.indexOf(beyond) < bytes.length - 1) this.#tree.delete(key);
   }
 
   #age(): void {
@@ -130,7 +163,12 @@ export class BusyRows<Row> {
     for (const [, bytes] of this.#tree.range(slotKey(half, 0), slotKey(half, end))) {
       const rowAt = bytes.indexOf(beyond) + 1;
       const row = rowAt === bytes.length ? undefined : this.#format.decode(bytes.slice(rowAt));
-      slots.set(textOf(bytes.slice(0, rowAt - 1)), { number: slots.size, row, isWritten: true });
+      slots.set(textOf(bytes.slice(0, rowAt - 1)), {
+        number: slots.size,
+        row,
+        isWritten: true,
+        place: 'unknown',
+      });
     }
     return slots;
   }

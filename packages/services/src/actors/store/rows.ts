@@ -2,7 +2,7 @@
  * The rows in the tree of a group. This is a stored format. An id is a `textKey`, and numbers are big-endian.
  *
  * ```text
- * a id                    an actor: see `tree-actors.ts`
+ * a id                    an actor: see `tree-actors.ts`; it may be empty while a slot has the actor
  * b '0' or '1', u32 slot  id, 0xff, and a later form of that actor or nothing: see `busy-rows.ts`
  * c u64 number, key       a value of a collection: see `collection-keys.ts`
  * e u64 time, id 0xff key empty: when an idempotency key expires

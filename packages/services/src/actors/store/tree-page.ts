@@ -119,14 +119,24 @@ export function overwrite(page: Buffer, slot: number, { 0: key, 1: value, 2: fla
   const at = offsetOf(page, slot);
   if (u16(page, at + 2) !== (value.length | flag)) return false;
   page.write(value, at + 4 + key.length, 'latin1');
+  eraseFreeSpace(page);
   return true;
 }
 
 export function remove(page: Buffer, slot: number): void {
   const count = countOf(page);
-  setU16(page, usedAt, usedBytesOf(page) - 2 - lengthAt(page, offsetOf(page, slot)));
+  const at = offsetOf(page, slot);
+  const length = lengthAt(page, at);
+  page.fill(0, at, at + length);
+  setU16(page, usedAt, usedBytesOf(page) - 2 - length);
   page.copyWithin(offsetsAt + 2 * slot, offsetsAt + 2 * slot + 2, offsetsAt + 2 * count);
   setU16(page, countAt, count - 1);
+  eraseFreeSpace(page);
+}
+
+/** Backups copy whole pages, and `compact`, also that of release 0.4.0, leaves copies of cells in the free space. */
+function eraseFreeSpace(page: Buffer): void {
+  page.fill(0, offsetsAt + 2 * countOf(page), u16(page, lowestAt));
 }
 
 function compact(page: Buffer): void {

@@ -275,3 +275,41 @@ test('the busy actors of all groups share the cache of their node', () => {
   for (const { pages } of groups) void pages.close();
   expect(cache).toMatchObject({ heldBytes: 0, shares: 0 });
 });
+
+test.for([1, 2])(
+  'the pages hold no state or value that was deleted, replaced or swept: seed %i',
+  async (seed) => {
+    const random = seededRandom(seed);
+    let stored = new Stored(new NodeCache(16_384)).open();
+    /** By actor: the marks in its state and in its entries. */
+    const live = new Map<string, Map<number | 'state', string>>();
+    const marked = (mark: string) => packState(mark.repeat(3 + random.below(random.chance(0.1) ? 600 : 20)));
+    for (let step = 1; step <= 1_500; step++) {
+      const { state } = stored;
+      const [id, key] = [`${random.below(1 + random.below(60))}`, random.below(4)];
+      const before = state.actors.get(id)?.owned;
+      if (random.chance(0.1)) {
+        state.collections?.dropAll(before);
+        state.put(id, undefined, context);
+        state.collections?.sweep();
+        live.delete(id);
+      } else {
+        const marks = (live.get(id) ?? new Map()).set('state', `<s${step}>`).set(key, `<v${step}>`);
+        if (random.chance(0.3)) marks.delete(key);
+        const row = [
+          Buffer.from(encodeKey(key), 'latin1'),
+          marks.has(key) ? stateToBytes(marked(marks.get(key))) : null,
+        ] as const;
+        const owned = state.collections?.change(before, [false, [['lines', false, [row]]]]);
+        state.put(id, { state: marked(marks.get('state')), timers: [], owned }, context);
+        live.set(id, marks);
+      }
+      if (step % 50 > 0) continue;
+      let text = '';
+      for await (const chunk of drained(stored.pages.image())) text += Buffer.from(chunk).toString('latin1');
+      const wanted = [...live.values()].flatMap((marks) => [...marks.values()]);
+      expect([...new Set(text.match(/<[sv]\d+>/g))].sort()).toEqual(wanted.sort());
+      if (random.chance(0.3)) stored = await stored.reopened();
+    }
+  },
+);
