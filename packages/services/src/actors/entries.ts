@@ -2,12 +2,14 @@
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { alone } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
+import { type Call, endlessMs } from '../client/call.ts';
 import { type Lifetime, optionNames } from '../client/lifetime.ts';
 import { callOptionsOf } from '../client/service-group.ts';
 import { checkFlag, checkWhole, invalid } from '../limits.ts';
 import { type Feed, subscribe } from '../watch/subscription.ts';
 import type { Bound } from './collection.ts';
-import type { ActorGroup, EntryPage } from './message.ts';
+import type { ActorGroup, ActorView, EntryPage } from './message.ts';
+import type { Migrations } from './migrations.ts';
 import { decodeState } from './replicated/packed-state.ts';
 import type { SharedViews } from './shared-views.ts';
 import { type Bytes, boundsOf, type CollectionKey, decodeKey } from './store/collection-keys.ts';
@@ -25,21 +27,31 @@ export interface EntriesOptions<Key = CollectionKey> extends CallOptions {
   readonly limit?: number | undefined;
   /** Waits for entries with higher keys instead of ending. */
   readonly follow?: boolean | undefined;
+  /**
+   * With `follow`, it is called when the collection was emptied, as by `clear()` or `remove()`, and has new entries below
+   * the follower's position, which are not yielded. If it throws, the subscription ends with that error. Default: a `warning`.
+   */
+  readonly onReset?: (() => unknown) | undefined;
 }
 
 interface Source {
   readonly lifetime: Lifetime<GroupSource>;
   readonly group: ActorGroup;
   readonly views: SharedViews;
+  readonly migrations: Migrations | undefined;
+  readonly warnOnce: (line: string, topic: string) => void;
   readonly id: string;
   readonly name: string;
 }
 
 type Entry = [CollectionKey, unknown];
+type Span = readonly [from: Bytes, to: Bytes, isReverse: boolean, limit: number];
 
-const entriesOptionNames = optionNames('from', 'to', 'reverse', 'limit', 'follow');
+const entriesOptionNames = optionNames('from', 'to', 'reverse', 'limit', 'follow', 'onReset');
 /** No actor has this revision, so a wait for another one ends at once. */
 const noRevision = -1;
+/** No page has more, so followers without a near limit ask the same, however many entries each has read. */
+const pageRowsMax = 2 ** 16;
 
 /** @throws CodedError ERR_OPTION_INVALID, ERR_STOPPED */
 export function readEntries(source: Source, options: EntriesOptions): AsyncIterable<Entry> {
@@ -50,34 +62,76 @@ export function readEntries(source: Source, options: EntriesOptions): AsyncItera
   checkWhole('limit', limit, 0);
   if (follow && reverse)
     throw invalid('reverse', reverse, 'one of them', 'follow cannot be combined with reverse');
+  const { onReset = () => warnOfReset(source) } = options;
+  if (typeof onReset !== 'function') throw invalid('onReset', onReset, 'a function');
   const cursor = new Cursor(source, boundsOf(from, to), reverse, limit);
   const limits = callOptionsOf(options);
   return follow
-    ? subscribe<Entry>(source.lifetime, limits, (feed) => keepFeeding(source, cursor, feed))
+    ? subscribe<Entry>(source.lifetime, limits, (feed) => keepFeeding(source, cursor, feed, onReset))
     : untilEnd(source, cursor, limits);
 }
 
-async function* untilEnd({ lifetime }: Source, cursor: Cursor, limits: CallOptions): AsyncGenerator<Entry> {
+async function* untilEnd(source: Source, cursor: Cursor, limits: CallOptions): AsyncGenerator<Entry> {
   while (cursor.left > 0) {
-    lifetime.admit(limits);
-    const [rows, mayHaveMore] = await cursor.next(limits);
+    source.lifetime.admit(limits);
+    const [rows, mayHaveMore] = cursor.pass(await readPage(source, cursor.span, limits));
     for (const row of rows) yield entryOf(row);
     if (!mayHaveMore) return;
   }
 }
 
 /** Only the last key says where to continue, and it is kept here, so a failover can neither skip nor repeat an entry. */
-async function keepFeeding({ views, id }: Source, cursor: Cursor, feed: Feed<Entry>): Promise<void> {
+async function keepFeeding(
+  source: Source,
+  cursor: Cursor,
+  feed: Feed<Entry>,
+  onReset: () => unknown,
+): Promise<void> {
+  if (cursor.left === 0) return;
   const { call } = feed;
-  let watchedRevision = noRevision;
-  while (cursor.left > 0) {
-    const [rows, mayHaveMore, revision] = await call.step((limits) => cursor.next(limits));
+  let [seenRevision, seenCollection] = [noRevision, 0];
+  // A read that is already in progress might miss an entry that was added before this call.
+  let page = await call.step((limits) => readPage(source, cursor.span, limits));
+  for (;;) {
+    const [position] = cursor.span;
+    const { 0: rows, 1: mayHaveMore, 2: revision, 5: collection = 0 } = cursor.pass(page);
+    if (revision !== noRevision) seenRevision = revision;
+    if (collection !== 0 && seenCollection !== 0 && collection !== seenCollection) {
+      // A queue that runs empty and continues with higher keys has lost nothing.
+      const [skipped] = await sharePage(source, ['', position, false, 1], seenRevision, call);
+      if (skipped.length > 0) await onReset();
+    }
+    seenCollection = collection || seenCollection;
     await feed.inSlice(() => feed.push(rows.map(entryOf), 1));
     if (cursor.left === 0) return;
     await feed.drained(0);
-    if (!mayHaveMore)
-      [watchedRevision] = await views.next(id, revision === noRevision ? watchedRevision : revision, call);
+    if (!mayHaveMore) [seenRevision] = await source.views.next(source.id, seenRevision, call);
+    page = await sharePage(source, cursor.span, seenRevision, call);
   }
+}
+
+function warnOfReset({ id, name, warnOnce }: Source): void {
+  const line =
+    `a follower of the collection "${name}" of the actor ${JSON.stringify(id)} misses entries: the collection was ` +
+    'emptied, and has new keys below its position. Use keys that keep growing, or pass onReset to entries and follow again';
+  warnOnce(line, `reset of ${name}`);
+}
+
+/** Whoever has begun the read had seen the same revision, so the page is not older than that. */
+function sharePage(source: Source, span: Span, seenRevision: number, call: Call): Promise<EntryPage> {
+  const key = JSON.stringify([source.id, source.name, seenRevision, span]);
+  const read = (signal: AbortSignal) => readPage(source, span, { signal, timeoutMs: endlessMs });
+  return source.views.share(key, call, read) as Promise<EntryPage>;
+}
+
+async function readPage({ group, id, name }: Source, span: Span, limits: CallOptions): Promise<EntryPage> {
+  const query = ['entries', id, name, ...span, true] as const;
+  const page = (await group.query(query, alone(limits)).catch(emptyIfUnknown)) as EntryPage;
+  const [rows, mayHaveMore, revision, obstacle, migrations] = page;
+  if (migrations !== undefined || revision <= 0 || obstacle) return page;
+  // A replica of 0.4.0 tells the count only with the state. An actor's count never falls, so a later read will do.
+  const view = (await group.query(['get', id, undefined, true], alone(limits))) as ActorView;
+  return [rows, mayHaveMore, revision, null, view[2] ?? 0];
 }
 
 class Cursor {
@@ -94,11 +148,15 @@ class Cursor {
     this.#rest = bounds;
   }
 
-  async next(limits: CallOptions): Promise<EntryPage> {
-    const { group, id, name } = this.#source;
-    const query = ['entries', id, name, ...this.#rest, this.#isReverse, this.left] as const;
-    const page = (await group.query(query, alone(limits)).catch(emptyIfUnknown)) as EntryPage;
-    const { 0: rows, 3: obstacle } = page;
+  get span(): Span {
+    return [...this.#rest, this.#isReverse, Math.min(this.left, pageRowsMax)];
+  }
+
+  /** Moves behind a page. @throws CodedError ERR_UPGRADE_PENDING if the code here or on the replica is too old for it */
+  pass(page: EntryPage): EntryPage {
+    const { id, migrations } = this.#source;
+    const { 0: rows, 3: ofReplica, 4: applied = 0 } = page;
+    const obstacle = ofReplica ?? migrations?.describeLack(id, applied);
     if (obstacle !== undefined) throw new CodedError('ERR_UPGRADE_PENDING', obstacle, {});
     const last = rows.at(-1);
     if (last !== undefined) this.#rest = restAfter(last[0], ...this.#rest, this.#isReverse);

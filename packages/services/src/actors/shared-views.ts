@@ -1,9 +1,11 @@
-/** Lets all watchers of an actor wait for its next state with one query. */
+/** Lets all watchers of an actor wait for its next state with one query, and its followers read the next page with one. */
 import type { Call, Step } from '../client/call.ts';
 import type { ActorGroup, ActorView } from './message.ts';
 
+type Read = (signal: AbortSignal) => Promise<unknown>;
+
 interface SharedQuery {
-  readonly watchers: Set<Step<ActorView>>;
+  readonly watchers: Set<Step<unknown>>;
   readonly aborting: AbortController;
 }
 
@@ -16,10 +18,16 @@ export class SharedViews {
   }
 
   /** Waits until the actor has another revision, or the call ends. */
-  async next(id: string, revision: number, call: Call): Promise<ActorView> {
-    const step = call.beginStep<ActorView>();
-    const key = `${revision} ${id}`;
-    const query = this.#queries.get(key) ?? this.#ask(key, id, revision);
+  next(id: string, revision: number, call: Call): Promise<ActorView> {
+    return this.share(`${revision} ${id}`, call, (signal) =>
+      this.#group.query(['get', id, revision, true], { wait: true, signal }),
+    ) as Promise<ActorView>;
+  }
+
+  /** Joins the read in progress that has this key, or starts one. It is cancelled when its last call has ended. */
+  async share(key: string, call: Call, read: Read): Promise<unknown> {
+    const step = call.beginStep<unknown>();
+    const query = this.#queries.get(key) ?? this.#ask(key, read);
     query.watchers.add(step);
     try {
       return await step.promise;
@@ -29,15 +37,14 @@ export class SharedViews {
     }
   }
 
-  #ask(key: string, id: string, revision: number): SharedQuery {
+  #ask(key: string, read: Read): SharedQuery {
     const query: SharedQuery = { watchers: new Set(), aborting: new AbortController() };
     this.#queries.set(key, query);
-    this.#group
-      .query(['get', id, revision, true], { wait: true, signal: query.aborting.signal })
+    read(query.aborting.signal)
       .finally(() => this.#forget(key, query))
       .then(
-        (view) => {
-          for (const step of query.watchers) step.resolve(view as ActorView);
+        (answer) => {
+          for (const step of query.watchers) step.resolve(answer);
         },
         (error: unknown) => {
           for (const step of query.watchers) step.reject(error);
