@@ -29,7 +29,8 @@ test('a page that reconnects misses no line and repeats none', async () => {
     await page.getByRole('button', { name: 'Send' }).click();
   };
   await post(first.url, 3);
-  expect([await put(first.url, '1', 'again'), await put(first.url, 'empty', '')]).toEqual([204, 400]);
+  expect(await put(first.url, '1', 'another text')).toBe(409);
+  expect([await put(first.url, '1', 'line 1'), await put(first.url, 'empty', '')]).toEqual([204, 400]);
   await say('<b>Hello</b>');
   lines.push('<i>Ada</i> <b>Hello</b>');
   await expect.poll(shown, eventually).toEqual(lines);

@@ -39,7 +39,7 @@ async function route(request: IncomingMessage, response: ServerResponse): Promis
   if (request.method !== 'PUT') return stream(id, request, response);
   if (!postId || postId.length > 60 || !author || !text)
     return response.writeHead(400).end('A post needs an id, an author and a text.');
-  await rooms.at(id).post(postId, author, text);
+  await rooms.at(id, { idempotencyKey: postId }).post(author, text);
   return response.writeHead(204).end();
 }
 
@@ -48,6 +48,7 @@ const server = createServer((request, response) => {
     // A browser reconnects after a broken connection, but not after a status of 503.
     if (hasCode(error, 'ERR_OPTION_INVALID'))
       response.writeHead(400, { 'content-type': 'text/plain' }).end(messageOf(error));
+    else if (hasCode(error, 'ERR_CONFLICT')) response.writeHead(409).end('Another post has this id.');
     else if (hasCode(error, 'ERR_DISK_FULL')) response.writeHead(507).end('The disk of the server is full.');
     else response.destroy();
   });

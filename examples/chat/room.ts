@@ -1,17 +1,15 @@
-/** A chat room as a durable actor. Its history is a collection, so a post costs the same however long that is. */
+/** A chat room as a durable actor. Its latest lines are in a collection, so a post does not have to decode them. */
 import { collection, defineDurableActor } from 'quorate/services';
 
 export default defineDurableActor({
   state: { last: 0 },
   collections: {
     lines: collection<number, { author: string; text: string }>(),
-    numbers: collection<string, number>(),
   },
   methods: {
-    post({ state, collections: { lines, numbers } }, postId: string, author: string, text: string) {
-      if (numbers.has(postId)) return; // A repeated request changes nothing.
-      numbers.set(postId, ++state.last);
-      lines.set(state.last, { author, text });
+    post({ state, collections: { lines } }, author: string, text: string) {
+      lines.set(++state.last, { author, text });
+      lines.prune({ keep: 1_000 });
     },
   },
 });

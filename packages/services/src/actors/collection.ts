@@ -25,6 +25,17 @@ export interface Collection<Key = CollectionKey, Value = unknown> {
   set(key: Key, value: Value): void;
   /** @returns Whether the key existed. */
   delete(key: Key): boolean;
+  /**
+   * Deletes the entries with the lowest keys: all but the highest `keep`, or those below `before`. One call deletes at
+   * most 1,000 entries or about 4 MiB, and no more than the handler may still change.
+   * @returns Whether more remain to be deleted. If so, continue in a later call or in a timer.
+   * @throws `ERR_OPTION_INVALID` unless exactly one of the two options is given.
+   */
+  prune(
+    options:
+      | { readonly keep: number; readonly before?: undefined }
+      | { readonly before: Bound<Key>; readonly keep?: undefined },
+  ): boolean;
   /** Takes the same time at any size. */
   clear(): void;
   /** The entries with `from <= key < to` as of this call. They are read as you iterate, and later changes do not affect them. */

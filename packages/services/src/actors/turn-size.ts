@@ -16,6 +16,18 @@ export const framingBytes = 80;
 /** Bounds the framing of a part of a patch or a row, and that of a collection or a message beyond what `bytesOf` counts. */
 const [partBytes, rowBytes] = [11, 24];
 
+const limitErrors = new WeakSet<object>();
+
+/** Marks the error of a handler that has done too much, without changing what its caller sees. */
+export function overLimit(error: Error): Error {
+  limitErrors.add(error);
+  return error;
+}
+
+export function isOverLimit(error: unknown): boolean {
+  return limitErrors.has(error as object);
+}
+
 /** Leaves room for the id, so that the largest turn fits into an empty entry. */
 export function turnBytesMax(entryBytesMax: number): number {
   return entryBytesMax - 4_096;
@@ -25,7 +37,7 @@ export function turnBytesMax(entryBytesMax: number): number {
 export function requireFits(bytes: number, entryBytesMax: number): void {
   if (bytes <= turnBytesMax(entryBytesMax)) return;
   const line = `the state, collections, result, messages and jobs of one handler are too large together: they have ${bytes} bytes`;
-  throw invalid('handler', undefined, `at most ${turnBytesMax(entryBytesMax)} bytes`, line);
+  throw overLimit(invalid('handler', undefined, `at most ${turnBytesMax(entryBytesMax)} bytes`, line));
 }
 
 export function bytesOfActor(base: Actor | undefined, actor: Actor | undefined, isTight = false): number {

@@ -174,6 +174,22 @@ test('set asks nothing, a range is read in blocks, and the size is asked for onc
   expect(await asked(drain, size)).toEqual([0, 'page', 'page', 'page', 'page', 'sizeWith']);
 });
 
+test.for(['range', 'reverseRange'] as const)(
+  'taking the first entry of a new %s reads each row once',
+  async (range) => {
+    const log = new Log([shelf]);
+    runOn(log, fill(700));
+    const questions = recordQuestions(log);
+    const take = (count: number) =>
+      on(({ collections: { items } }) => {
+        for (let left = count; left > 0; left--) items.delete(items[range]().next().value[0]);
+      });
+    log.apply(await log.prepare(0, take(320), ...Array(320).fill(take(1))));
+    expect(questions).toEqual(Array(640 / 16).fill('page'));
+    expect(log.ask<InspectedActor>('inspect', 'a').collections).toEqual([{ name: 'items', size: 60 }]);
+  },
+);
+
 test('keys sort by kind and then by value, and values are copies', () => {
   const log = new Log([shelf]);
   const sorted = [-Infinity, -1.5, 0, 2, 10, '', '10', '2', 'a\0', '😀', [], [1], [1, 'a'], [2], ['a', 1]];
@@ -208,7 +224,10 @@ test.for<[string, (items: Collection<never, unknown>, actor: Shelf) => unknown]>
   ['the result of the actor cannot be stored', (items) => items],
   ['the result of the actor cannot be stored', (items) => items.range()],
   ['the state of the actor cannot be stored', (items, { state }) => void Object.assign(state, { items })],
-  ['continue in a timer, or use clear(); allowed: at most 10000 entries', (_, actor) => fill(10_001)(actor)],
+  [
+    'continue in a timer, or use prune() or clear(); allowed: at most 10000 entries',
+    (_, actor) => fill(10_001)(actor),
+  ],
 ])('a mistake fails its call, and changes nothing: %s', ([message, mistake]) => {
   const log = new Log([shelf]);
   const run: Run = (actor) => {

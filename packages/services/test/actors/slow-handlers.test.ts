@@ -279,7 +279,7 @@ test('a pause of the process interrupts no handler', () =>
   }));
 
 test('an endless method, timer or message is interrupted and named', () =>
-  play(oneNode, async ({ world, group, at, warnings }) => {
+  play(oneNode, async ({ world, cluster, group, at, warnings }) => {
     const other = at('x').work(0);
     await expect(at('a').work(endlessMs)).rejects.toThrow('method "work" of the actor "a" was interrupted');
     expect(await other).toBe(1);
@@ -289,6 +289,9 @@ test('an endless method, timer or message is interrupted and named', () =>
     expect(await group.query(['inspect', 't'])).toMatchObject({
       timers: [{ retryAtMs: expect.any(Number) }],
     });
+    expect((await cluster.health()).problems.join()).toContain(
+      'timer "ring" of the actor "t" was interrupted',
+    );
     expect(warnings()).toContain('message 1 from worker "a" to the method "work" of the actor "b" failed');
   }));
 

@@ -32,7 +32,7 @@ export class Bans {
     const rejected = `and is rejected for ${banMs / 1_000} s`;
     const line =
       reason === undefined
-        ? `${describeHandler(run)} was interrupted after 1000 ms, ${rejected}. Look for an endless loop, or enqueue a task for long work`
+        ? `${describeHandler(run)} was interrupted after 1000 ms, ${rejected}. Look for an endless loop, or enqueue a task for long work. Spread work on collections over the runs of a timer`
         : `${describeHandler(run)} ended its thread, ${rejected}: ${reason}`;
     const handler = handlerOf(run);
     const culprits = this.#list.culprits.get(handler) ?? new Map<string, Ban>();

@@ -49,6 +49,7 @@ export class EntryPlan {
   #crowded: Set<string> | undefined;
   /** By the slot of the receiver. */
   readonly #messageBytes: number[] = [];
+  #resting: TurnRequest[11];
   #actors = 0;
   #bytes = 0;
 
@@ -161,6 +162,7 @@ export class EntryPlan {
       this.#suspects,
       bans.inForceAt(this.facts.nowMs),
       this.draft.hasCollections,
+      this.#resting,
     ];
   }
 
@@ -169,6 +171,11 @@ export class EntryPlan {
       drafted.slot = this.#actors++;
       pushActor(this.#actorFields, task.id, drafted.actor, drafted.migrations);
       this.#bytes += drafted.actor?.state.length ?? 0;
+      const { limited } = this.#parts;
+      if (limited.has(task.id)) {
+        this.#resting ??= new Map();
+        this.#resting.set(task.id, limited.restingOf(task.id, drafted.actor));
+      }
     }
     this.tasks.push(task);
     this.#taskFields.push(kind, drafted.slot, name, input);

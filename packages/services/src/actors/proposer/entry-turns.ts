@@ -24,11 +24,20 @@ import type { Outcome } from '../replicated/turn.ts';
 import { addsData, removesData, retryOf, timerFailure } from '../replicated/turn-runner.ts';
 import type { IdempotencyKeys } from '../store/idempotency-keys.ts';
 import type { Run } from '../thread/ban-list.ts';
-import { failureOf, outcomeOf, type Step, stepKind, type Thrown, type Warning } from '../thread/exchange.ts';
+import {
+  type FailedTimer,
+  failureOf,
+  outcomeOf,
+  type Step,
+  stepKind,
+  type Thrown,
+  type Warning,
+} from '../thread/exchange.ts';
 import type { ActorCode } from '../thread/task-runner.ts';
 import { bytesOfActor, bytesOfOutput, changedRowsOf } from '../turn-size.ts';
 import type { Bans } from './bans.ts';
 import type { Draft, DraftActor } from './draft.ts';
+import type { LimitedTimers } from './limited-timers.ts';
 import type { SlowTurns } from './slow-turns.ts';
 import { runOf, type Task } from './turn-exchange.ts';
 
@@ -38,6 +47,7 @@ export interface EntryParts extends ActorCode {
   readonly keys: () => IdempotencyKeys | undefined;
   readonly wall: WallTime;
   readonly bans: Bans;
+  readonly limited: LimitedTimers;
   readonly slow: SlowTurns;
   /** Warnings with the same topic are reported only now and then. */
   readonly warn: (...warning: Warning) => void;
@@ -129,8 +139,8 @@ export class EntryTurns {
   #commit(task: Task, drafted: DraftActor, step: Step): void {
     const { draft } = this;
     if (step.kind === stepKind.threw) return this.#fail(task, drafted, step.detail as Thrown);
+    if (step.kind === stepKind.timerFailed) return this.#failTimer(drafted, step.detail as FailedTimer);
     const outcome = outcomeOf(step, drafted.actor);
-    if (step.kind === stepKind.timerFailed) return draft.reschedule(drafted, outcome.actor as Actor);
     const timer = step.kind === stepKind.timerRan ? (step.result as string) : undefined;
     const { bans, slow } = this.#parts;
     if (!bans.isEmpty) bans.noteReturned(runOf(task, timer));
@@ -144,6 +154,13 @@ export class EntryTurns {
       draft.commit(drafted, outcome);
     } else if (task.message === undefined) this.#commitCall(task, drafted, outcome);
     else this.#commitMessage(task.number, task.message, drafted, outcome);
+  }
+
+  #failTimer(drafted: DraftActor, [timers, name, limit]: FailedTimer): void {
+    const { limited, wall } = this.#parts;
+    const actor = { state: (drafted.actor as Actor).state, timers };
+    this.draft.reschedule(drafted, actor);
+    limited.noteFailure(drafted.id, actor, name, limit, wall.nowMs);
   }
 
   #commitCall({ number, id, call }: Task, drafted: DraftActor, outcome: Outcome): void {

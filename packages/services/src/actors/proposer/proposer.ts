@@ -26,6 +26,7 @@ import { addMessages, DueWork } from './due-work.ts';
 import { EntryPlan, retryMsMin } from './entry-plan.ts';
 import { type EntryParts, EntryTurns } from './entry-turns.ts';
 import { InFlight } from './in-flight.ts';
+import { LimitedTimers } from './limited-timers.ts';
 import { SlowTurns } from './slow-turns.ts';
 import { type ExchangeParts, type Task, TurnExchange } from './turn-exchange.ts';
 
@@ -76,6 +77,7 @@ export class Proposer implements EffectSource {
       keys,
       wall: new WallTime(),
       bans: new Bans(),
+      limited: new LimitedTimers(),
       slow: new SlowTurns(),
       warn: (...warning) => this.#warn(...warning),
     };
@@ -89,8 +91,10 @@ export class Proposer implements EffectSource {
 
   get problem(): string | undefined {
     const failure = this.#threadFailure;
-    if (failure === undefined || this.#nowMs - failure.atMs > problemKeptMs) return undefined;
-    return `cannot serve the actors "${this.#state().mail.name}" (${failure.line})`;
+    const { mail, wall } = this.#state();
+    if (failure === undefined || this.#nowMs - failure.atMs > problemKeptMs)
+      return this.#parts.limited.problemOf(mail.name, wall.nowMs);
+    return `cannot serve the actors "${mail.name}" (${failure.line})`;
   }
 
   prepare(commands: readonly unknown[], proposing: Proposing): Prepared | Promise<Prepared> {
@@ -143,6 +147,11 @@ export class Proposer implements EffectSource {
       this.#inFlight.noteOwn(effects, stored);
       if (!this.#parts.slow.isEmpty) this.#parts.slow.noteApplied(effects[1], this.#nowMs);
     } else this.#inFlight.noteForeign(effects, stored);
+    const { limited } = this.#parts;
+    // While the actor has an entry in flight, the state may not show the failure yet.
+    if (!limited.isEmpty)
+      for (const [id] of changes)
+        if (limited.has(id) && !this.#inFlight.get(id)) limited.review(id, state.actors.get(id));
     this.#contention.note(effects, stored, isWake, this.#state().wall.startMs, context);
   }
 
@@ -289,7 +298,7 @@ export class Proposer implements EffectSource {
     this.#parts.slow.add(exchange, task, run, plan.facts, baseTag);
     if (task.call) turns.postponeSlowCall(task, run, { retryMs: retryMsMin, ticket: plan.facts.tag });
     else turns.draft.hold(task.id);
-    const line = `${describeHandler(run)} is slow: it takes more than ${slowHandlerMs} ms, during which its actor does nothing else. Enqueue a task for long work`;
+    const line = `${describeHandler(run)} is slow: it takes more than ${slowHandlerMs} ms, during which its actor does nothing else. Enqueue a task for long work, or spread work on collections over the runs of a timer`;
     const warn = (): void => this.#warn(`slow ${run.name}`, line);
     if (isRepeated) warn();
     else proposing.clock.after(firstWarningAfterMs, () => exchange.endedAtMs === undefined && warn());

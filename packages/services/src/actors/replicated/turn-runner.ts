@@ -12,6 +12,7 @@ import {
   timeNotAgreed,
   timersBehind,
 } from '../message.ts';
+import { overLimit } from '../turn-size.ts';
 import { setsRows } from '../writes.ts';
 import { type Actor, noTimers, type PendingTimer } from './actor-table.ts';
 import type { PackedState } from './packed-state.ts';
@@ -38,6 +39,8 @@ export interface TurnHost {
   requireRoomFor?(outcome: Outcome): void;
   /** Makes all of a turn take effect, or throws. With `runAgain`, it is left to a later entry. */
   commit(id: string, outcome: Outcome): void;
+  /** Whether a timer that has failed waits for the time of its retry, instead of running before each call. */
+  isResting?(id: string, name: string): boolean;
   timerFailed(id: string, name: string, rescheduled: Actor, failure: Error): void;
 }
 
@@ -96,9 +99,10 @@ export class TurnRunner {
     const { wall } = host;
     const failed = new Set<PendingTimer>();
     const streaks = new Map<string, { count: number; latestMs: number }>();
+    const rests = (one: PendingTimer) => one[2] > wall.nowMs && host.isResting?.(id, one[0]);
     for (let runs = 0; ; runs++) {
       const { state, timers } = this.#actorAt(id);
-      const timer = timers.find((one) => one[1] <= wall.nowMs && !failed.has(one));
+      const timer = timers.find((one) => one[1] <= wall.nowMs && !failed.has(one) && !rests(one));
       if (timer === undefined) return { runs, isBehind: false };
       const [name, atMs] = timer;
       const { count, latestMs } = streaks.get(name) ?? { count: 0, latestMs: 0 };
@@ -107,7 +111,9 @@ export class TurnRunner {
       streaks.set(name, { count: count + 1, latestMs: Math.max(latestMs, atMs) });
       try {
         if (count >= runsInARowMax)
-          throw new Error(`it is still due after ${runsInARowMax} runs: set it to a time after nowMs`);
+          throw overLimit(
+            new Error(`it is still due after ${runsInARowMax} runs: set it to a time after nowMs`),
+          );
         const turn = this.#turnOf(id, { state, timers: timers.filter((other) => other !== timer) });
         const outcome = host.invoke(turn, lookUp('timer', name, this.#handlers.timers), [], 'timer', name);
         // A full outbox must not let a call overtake the timer.

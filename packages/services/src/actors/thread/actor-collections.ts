@@ -4,23 +4,17 @@ import { invalid } from '../../limits.ts';
 import { collectionsByName } from '../collection.ts';
 import { type Handlers, synchronousOnly } from '../handlers.ts';
 import { AwaitedUpgrade, runAgain } from '../message.ts';
-import type { PackedState } from '../replicated/packed-state.ts';
 import type { TurnCollections } from '../replicated/turn.ts';
-import type { Bytes } from '../store/collection-keys.ts';
-import { changedRowsMax } from '../turn-size.ts';
-import { LayeredRows, type Page, type Presence, type Rows, Writes, type Written } from '../writes.ts';
-import { type CollectionHost, TurnCollection } from './turn-collection.ts';
+import { changedRowsMax, overLimit } from '../turn-size.ts';
+import { LayeredRows, type Rows, Writes, type Written } from '../writes.ts';
+import { askedRows, type RowsCall } from './asked-rows.ts';
+import { type CollectionHost, type Findings, TurnCollection } from './turn-collection.ts';
 
 /**
  * Asks about a collection as it was before the request. The answer is that of the method of `Rows`, with null for a
  * missing value. It is undefined if the turn must not count.
  */
 export type Question = readonly [id: string, name: string, ...RowsCall];
-
-type RowsCall =
-  | readonly ['has' | 'get', key: Bytes]
-  | readonly ['page', from: Bytes, to: Bytes, isReverse: boolean, limit: number]
-  | readonly ['sizeWith', changes: Presence];
 
 export interface CollectionParts {
   readonly declared: Handlers['collections'];
@@ -30,6 +24,9 @@ export interface CollectionParts {
   readonly bytesMax: number;
   ask(question: Question): unknown;
 }
+
+/** `prune` leaves the rest of a turn's bytes to its state, result and messages. */
+const prunedShare = 7 / 8;
 
 const notUpgraded =
   'collections are available once every member has this release, and the actors are converted';
@@ -41,8 +38,7 @@ export class ActorCollections {
   readonly #id: string;
   readonly #writes: Writes;
   readonly #onNode = new Map<string, Rows>();
-  /** Those that a handler has asked for. */
-  readonly #sizes = new Map<string, number | undefined>();
+  readonly #findings = new Map<string, Findings>();
   #turn: RunningTurn | undefined;
 
   /** @param isNew whether the actor does not exist, so that there is nothing to ask about */
@@ -52,10 +48,15 @@ export class ActorCollections {
     this.#writes = new Writes(0, isNew);
   }
 
+  /** Whether `prune` has returned true in the last turn. */
+  get hasMoreToPrune(): boolean {
+    return this.#turn?.hasMoreToPrune === true;
+  }
+
   beginTurn(): TurnCollections {
     this.#turn = new RunningTurn(this.#parts, this.#id, (name) => [
       LayeredRows.of(name, [this.#writes], this.#rowsOnNode(name)),
-      this.#sizes.get(name),
+      this.#findings.get(name),
     ]);
     return this.#turn;
   }
@@ -72,7 +73,7 @@ export class ActorCollections {
   keepTurn(written: Written | undefined): void {
     if (written !== undefined) this.#writes.add(written);
     for (const [name, one] of (this.#turn as RunningTurn).used)
-      this.#sizes.set(name, TurnCollection.knownSizeOf(one));
+      this.#findings.set(name, TurnCollection.findingsOf(one));
   }
 
   #rowsOnNode(name: string): Rows {
@@ -96,6 +97,7 @@ export class ActorCollections {
 class RunningTurn implements TurnCollections, CollectionHost {
   hasEnded = false;
   awaitsUpgrade = false;
+  hasMoreToPrune = false;
   readonly used = new Map<string, TurnCollection>();
   readonly #parts: CollectionParts;
   readonly #id: string;
@@ -134,31 +136,20 @@ class RunningTurn implements TurnCollections, CollectionHost {
     throw new CodedError('ERR_UPGRADE_PENDING', notUpgraded, {});
   }
 
+  hasRoomToPrune(bytes: number): boolean {
+    return this.#rows < changedRowsMax && this.#bytes + bytes <= prunedShare * this.#parts.bytesMax;
+  }
+
   reserve(rows: number, bytes: number): void {
     const { bytesMax } = this.#parts;
     if (this.#rows + rows > changedRowsMax || this.#bytes + bytes > bytesMax) {
-      const line = 'one handler has changed too much in its collections: continue in a timer, or use clear()';
-      throw invalid('handler', undefined, `at most ${changedRowsMax} entries and ${bytesMax} bytes`, line);
+      const line =
+        'one handler has changed too much in its collections: continue in a timer, or use prune() or clear()';
+      throw overLimit(
+        invalid('handler', undefined, `at most ${changedRowsMax} entries and ${bytesMax} bytes`, line),
+      );
     }
     this.#rows += rows;
     this.#bytes += bytes;
   }
-}
-
-/** It remembers the last answer, because a handler often changes what it has just read. */
-function askedRows(ask: (...call: RowsCall) => unknown): Rows {
-  let recent = new Map<Bytes, PackedState | null>();
-  return {
-    has: (key) => (recent.has(key) ? recent.get(key) !== null : (ask('has', key) as boolean)),
-    get(key) {
-      if (!recent.has(key)) recent = new Map([[key, ask('get', key) as PackedState | null]]);
-      return recent.get(key) ?? undefined;
-    },
-    page(from, to, isReverse, limit) {
-      const page = ask('page', from, to, isReverse, limit) as Page;
-      recent = new Map(page[0]);
-      return page;
-    },
-    sizeWith: (changes) => ask('sizeWith', changes) as number,
-  };
 }

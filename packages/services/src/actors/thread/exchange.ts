@@ -47,6 +47,8 @@ export type TurnRequest = readonly [
   suspects: ReadonlySet<string> | undefined,
   bans: BanList | undefined,
   hasCollections: boolean,
+  /** By actor, the names of the timers that do not run before the time of their retry. See `LimitedTimers`. */
+  resting: Map<string, Set<string>> | undefined,
 ];
 
 /** An actor in the thread, as its turns so far have left it. */
@@ -92,6 +94,17 @@ type Output = readonly [
   Outcome['writes']?,
 ];
 
+export interface TimerLimit {
+  readonly line: string;
+  readonly wasInterrupted: boolean;
+}
+
+export type FailedTimer = readonly [
+  rescheduled: Actor['timers'],
+  name: string,
+  limit: TimerLimit | undefined,
+];
+
 export interface Step {
   readonly task: number;
   readonly kind: number;
@@ -99,7 +112,7 @@ export interface Step {
   readonly state: PackedState | boolean;
   /** For a timer, its name. */
   readonly result: StoredValue;
-  readonly detail: Output | Thrown | Warning | null;
+  readonly detail: Output | Thrown | FailedTimer | Warning | null;
 }
 
 /** Added to the kind of a step whose result is bytes in the form of a string. */

@@ -7,7 +7,7 @@ import { describeLostDictionary } from '../dictionaries.ts';
 import { describeHandler, type Handler, type HandlerKind, type Handlers, type Reply } from '../handlers.ts';
 import { decoded, messageKind, runAgain } from '../message.ts';
 import type { Migrations } from '../migrations.ts';
-import type { Actor } from '../replicated/actor-table.ts';
+import type { Actor, PendingTimer } from '../replicated/actor-table.ts';
 import { type PackedState, unpackState } from '../replicated/packed-state.ts';
 import type { Outcome, Turn } from '../replicated/turn.ts';
 import { isBug, type TurnHost, TurnRunner } from '../replicated/turn-runner.ts';
@@ -17,6 +17,7 @@ import {
   changedRowsMax,
   changedRowsOf,
   entryBytesWanted,
+  isOverLimit,
   requireFits,
   turnBytesMax,
 } from '../turn-size.ts';
@@ -65,6 +66,7 @@ export class TaskRunner implements TurnHost {
   readonly #tasks: readonly unknown[];
   #steps: unknown[] = [];
   #failedLanes: Set<string> | undefined;
+  #resting: TurnRequest[11];
   #stateBytes = 0;
   #outputBytes = 0;
   #changedRows = 0;
@@ -78,6 +80,7 @@ export class TaskRunner implements TurnHost {
   #message: MessageInput | undefined;
   /** What the last handler has thrown, as opposed to a reason why it could not run. */
   #thrown: unknown;
+  #banError: object | undefined;
 
   constructor(code: ActorCode, request: TurnRequest, link: HandlerLink) {
     const [actors, tasks, nowMs, startMs, isTimeAgreed, keepsDictionaries, bytesMax, defaults, , bans] =
@@ -89,6 +92,7 @@ export class TaskRunner implements TurnHost {
     this.#bytesMax = bytesMax;
     this.#defaults = defaults;
     this.#bans = bans;
+    this.#resting = request[11];
     this.#code = code;
     this.#collectionParts = {
       declared: code.handlers.collections,
@@ -191,6 +195,7 @@ export class TaskRunner implements TurnHost {
     const ban = banOf(bans, run);
     if (ban === undefined) return;
     const error = { message: ban.line, code: 'ERR_COMMAND_FAILED' };
+    this.#banError = error;
     // Other messages for this handler are not to blame, so they wait instead of failing.
     if (ban.message === run.message) this.#thrown = error;
     throw error;
@@ -255,7 +260,9 @@ export class TaskRunner implements TurnHost {
     }
   }
 
-  commit(_id: string, { actor, jobs, messages, writes }: Outcome): void {
+  commit(_id: string, { actor: after, jobs, messages, writes }: Outcome): void {
+    const isPruning = this.actorOf(this.#task).collections?.hasMoreToPrune;
+    const actor = after && isPruning ? yieldingToCalls(after, this.#timer, this.wall.nowMs) : after;
     const outcome = { actor, jobs, messages, writes, result: this.#timer };
     const before = this.actorAt();
     // If only the node rejected it, the call behind this timer would be discarded at every attempt.
@@ -265,11 +272,32 @@ export class TaskRunner implements TurnHost {
     this.#hasRunTimer = true;
   }
 
-  timerFailed(_id: string, name: string, rescheduled: Actor, failure: Error): void {
+  isResting(id: string, name: string): boolean {
+    return this.#resting?.get(id)?.has(name) === true;
+  }
+
+  timerFailed(id: string, name: string, rescheduled: Actor, failure: Error): void {
     this.actorOf(this.#task).actor = rescheduled;
-    pushNote(this.#steps, this.#task, stepKind.timerFailed, [rescheduled.timers, [], []]);
+    const { cause } = failure;
+    if (isOverLimit(cause)) {
+      this.#resting ??= new Map();
+      this.#resting.set(id, new Set(this.#resting.get(id)).add(name));
+    } else this.#resting?.get(id)?.delete(name);
+    const wasInterrupted = cause !== undefined && cause === this.#banError;
+    const limit =
+      wasInterrupted || isOverLimit(cause)
+        ? { line: (cause as Pick<Error, 'message'>).message, wasInterrupted }
+        : undefined;
+    pushNote(this.#steps, this.#task, stepKind.timerFailed, [rescheduled.timers, name, limit]);
     this.#warn(`timer ${name}`, failure.message, appPlaceOf(failure.cause));
   }
+}
+
+/** A timer that sets itself to the present is due again before any call, so its actor would not answer until all is pruned. */
+function yieldingToCalls({ state, timers }: Actor, name: string, nowMs: number): Actor {
+  const later: PendingTimer = [name, nowMs + 1, nowMs + 1];
+  const moved = timers.map((one) => (one[0] === name && one[1] === nowMs ? later : one));
+  return { state, timers: moved.sort((one, other) => one[1] - other[1]) };
 }
 
 function replyOf({ 2: kind, 3: body, 4: context }: MessageInput): Reply {
