@@ -145,7 +145,7 @@ test('the pages have fixed bytes', () => {
   for (let number = 0; number < 500; number++) tree.set(u32(number * 7_919_993), 'v'.repeat(number * 20));
   for (let number = 0; number < 500; number += 3) tree.delete(u32(number * 7_919_993));
   expect(createHash('sha256').update(Buffer.concat(pages.all)).digest('hex')).toBe(
-    'eef4bca5a589789a04074e58c4f5ef7cf3d157eaaadd16a7fc9172d49523f0f6',
+    'ff3cfd239c598e17d91c5ac3d3b5af8306300d5ac1ab1058e8b4723f219ade98',
   );
 });
 
