@@ -1,6 +1,6 @@
 /** The metrics of the services, for `Cluster.prometheus`. They are read from the groups, so every process reports the same. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
-import type { MetricFamily } from '@quorate/consensus/internal';
+import { environmentOf, type MetricFamily } from '@quorate/consensus/internal';
 import { Call } from './client/call.ts';
 import type { ServiceGroup } from './client/service-group.ts';
 import { queueInfoOf } from './compute/queue/queue-client.ts';
@@ -11,6 +11,7 @@ import { hasLayout, openRoot } from './shard/layout.ts';
 import { Shards } from './shard/shards.ts';
 
 export async function measureServices(cluster: GroupSource, options: CallOptions): Promise<MetricFamily[]> {
+  if (environmentOf(cluster).lacksOnServices?.('read') === true) return [];
   using call = new Call(cluster.clock, options);
   const root = await openRoot(cluster, call);
   const parts = await Promise.allSettled([ofKeys(cluster, root, call), ofQueues(root, call)]);

@@ -9,7 +9,7 @@ import type { QueryOptions } from '../client/queries.ts';
 import { type CallOptions, callTimeoutMsDefault } from '../client/waiting-call.ts';
 import { databaseMachine } from '../cluster/app/app-modules.ts';
 import { DatabaseGroup, databaseService } from './database-group.ts';
-import { firstKeywordOf, mayOnlyRead } from './engine/allowed.ts';
+import { firstKeywordOf, mayBeQuery } from './engine/allowed.ts';
 import { budgetOf, type SqlLimits } from './engine/limits.ts';
 import {
   objectsOf,
@@ -138,7 +138,7 @@ export class Database {
   async execute(text: string, values: SqlParameters = [], options?: SqlCallOptions): Promise<SqlResult> {
     const statement = statementOf(text, values);
     const own = copyOfSqlOptions(options);
-    if (mayOnlyRead(text)) {
+    if (mayBeQuery(text, own?.limits)) {
       try {
         return await readAll(this.#group, statement, withoutLimits(own));
       } catch (error) {

@@ -1,6 +1,7 @@
 /** What the command line and simulations need beside the public interface. */
 
 export { databaseService } from './database-group.ts';
+export { mayBeQuery } from './engine/allowed.ts';
 export { asWasmFunction, type Callback, type Signature } from './engine/binary.ts';
 export { Engine } from './engine/engine.ts';
 export { valueBytesMax } from './engine/limits.ts';

@@ -2,7 +2,7 @@
 
 import type { ActorSource, CallOptions, HandOver, ServiceActors } from '@quorate/consensus';
 import { environmentOf, notOnEtcd } from '@quorate/consensus/internal';
-import { CodedError, messageOf } from '@quorate/core';
+import { CodedError, hasCode, messageOf } from '@quorate/core';
 import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -253,15 +253,17 @@ export class AvailableKv implements AsyncDisposable {
     prepare: () => Promise<KeyState>,
   ): Promise<void> {
     const cluster = this.#lifetime.group;
-    let isSent = false;
+    let sends = 0;
     const requests = async (): Promise<void> => {
       const state = await prepare();
       call.throwIfAborted();
-      isSent = true;
       await this.#calls.ask(
         call,
         node,
-        (asked) => ['write', key, state, this.#calls.isVoter(asked)],
+        (asked) => {
+          sends += 1;
+          return ['write', key, state, this.#calls.isVoter(asked)];
+        },
         answers.write,
         (asked) => latestWritesOf(cluster.stopped).set(asked, cluster.clock.nowMs()),
       );
@@ -269,7 +271,10 @@ export class AvailableKv implements AsyncDisposable {
     try {
       await this.#calls.inTurn(call, node, requests, bytes);
     } catch (cause) {
-      if (!isSent) throw cause;
+      // A revocation has the same code, but may hide an answer that was lost.
+      const isDenied =
+        hasCode(cause, 'ERR_NOT_ALLOWED') && environmentOf(cluster).revocation?.() === undefined;
+      if (sends === 0 || (sends === 1 && isDenied)) throw cause;
       throw new CodedError(
         'ERR_OUTCOME_UNKNOWN',
         `the write was sent and may have been applied: ${messageOf(cause)}`,

@@ -1,6 +1,7 @@
 /** The public API of the name service: a tree of small files with advisory locks, as in Chubby. */
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { cleanUp } from '@quorate/consensus/internal';
+import { CodedError } from '@quorate/core';
 import type { CallLimits } from '../client/call.ts';
 import { conditionsOf, type GuardOptions, warnOfUndefinedConditions } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
@@ -109,11 +110,12 @@ const allowed = {
 export class Names implements AsyncDisposable {
   readonly #group: ServiceGroup;
   readonly #lifetime: Lifetime;
-  readonly #session: LeaseKeeper;
-  readonly #locks: LockRequests;
+  readonly #session: LeaseKeeper | undefined;
+  readonly #locks: LockRequests | undefined;
 
   /**
-   * Starts a session. It is renewed automatically until you call {@link close}.
+   * Starts a session. It is renewed automatically until you call {@link close}. A client that may only read gets
+   * no session, so its watches have no events of one.
    *
    * @example
    * ```ts
@@ -126,14 +128,16 @@ export class Names implements AsyncDisposable {
     const { graceMs = 45_000 } = options;
     checkWhole('graceMs', graceMs, 0, 3_600_000);
     const root = await openRoot(cluster, call);
-    return new Names(new Lifetime(root, 'Names'), await LeaseKeeper.grant(root, { ttlMs, graceMs }, call));
+    const isReader = root.environment.lacksOnServices?.('write') === true;
+    const session = isReader ? undefined : await LeaseKeeper.grant(root, { ttlMs, graceMs }, call);
+    return new Names(new Lifetime(root, 'Names'), session);
   }
 
-  private constructor(lifetime: Lifetime, session: LeaseKeeper) {
+  private constructor(lifetime: Lifetime, session: LeaseKeeper | undefined) {
     this.#group = lifetime.group;
     this.#lifetime = lifetime;
     this.#session = session;
-    this.#locks = new LockRequests(lifetime.group, session);
+    this.#locks = session && new LockRequests(lifetime.group, session);
   }
 
   /**
@@ -302,7 +306,7 @@ export class Names implements AsyncDisposable {
   async close(options: CallOptions = {}): Promise<void> {
     await cleanUp(this.#group.clock, options, (own) => {
       this.#lifetime.close();
-      return this.#session.revoke(own);
+      return this.#session?.revoke(own) ?? Promise.resolve();
     });
   }
 
@@ -317,7 +321,7 @@ export class Names implements AsyncDisposable {
     if (path === rootPath) throw invalid('path', path, 'a path below the root');
     checkFlag('ephemeral', ephemeral);
     if (ifGeneration !== undefined) checkWhole('ifGeneration', ifGeneration, 0);
-    if (ephemeral) this.#session.ended.throwIfAborted();
+    if (ephemeral) (this.#session ?? rejectReader()).ended.throwIfAborted();
     const conditions = conditionsOf({
       ifRevision: ifGeneration,
       lock,
@@ -335,9 +339,15 @@ export class Names implements AsyncDisposable {
 
   async #request(wish: LockWish, limits: CallLimits): Promise<NameLock | undefined> {
     using call = this.#lifetime.call(limits);
-    const lock = await this.#locks.acquire(wish, call);
+    const lock = await (this.#locks ?? rejectReader()).acquire(wish, call);
     return lock && Object.assign(lock, { sequencer: `${wish.mode}:${lock.token}:${wish.name}` });
   }
+}
+
+function rejectReader(): never {
+  const line =
+    'locks and ephemeral files need a session, and these Names were opened without the right to write @services';
+  throw new CodedError('ERR_NOT_ALLOWED', line, {});
 }
 
 function nameWishOf(path: string, { lockDelayMs = 60_000, ...options }: NameLockOptions): LockWish {

@@ -25,7 +25,7 @@ export type NameEvent =
 
 export function watchName(
   lifetime: Lifetime,
-  session: LeaseKeeper,
+  session: LeaseKeeper | undefined,
   path: string,
   options: CallOptions,
 ): Subscription<NameEvent> {
@@ -39,6 +39,7 @@ export function watchName(
       itemsOf: (rows) => rows.map((row) => eventOf(path, row)),
     });
   };
+  if (session === undefined) return subscribe(lifetime, options, followPath);
   return subscribe(lifetime, options, (feed) => {
     let stopListening: () => void;
     const expired = new Promise<void>((resolve) => {

@@ -60,6 +60,11 @@ export class Shards {
     this.#groups = groups;
   }
 
+  /** Whether this client may only read, so that it can neither claim nor lock keys. */
+  get isReadOnly(): boolean {
+    return this.root.environment.lacksOnServices?.('write') === true;
+  }
+
   at(shard: number): ServiceGroup {
     return shard === rootShard ? this.root : (this.#groups[shard] as ServiceGroup);
   }

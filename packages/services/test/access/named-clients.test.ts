@@ -3,8 +3,9 @@
 import type { Cluster } from '@quorate/consensus';
 import { clientSecretOf, namedSecretOf } from '@quorate/core/internal';
 import { World } from '@quorate/simulation/internal';
-import { expect, test } from 'vitest';
-import { AvailableKv, DurableActors, defineDurableActor, Files, Jobs, Kv } from '../../src/index.ts';
+import { expect, test, vi } from 'vitest';
+import { ServiceGroup } from '../../src/client/service-group.ts';
+import { AvailableKv, DurableActors, defineDurableActor, Files, Jobs, Kv, Locks } from '../../src/index.ts';
 import { builtInServices, simulatedWorkerModules } from '../../src/internal.ts';
 import { commandKind } from '../../src/message.ts';
 import { shardOf } from '../../src/shard/shard-of.ts';
@@ -227,6 +228,8 @@ test('readers use the services without a denial, and the log of real denials is 
     await site.world.sleep(10_000);
     expect((await monitor.health()).status).toBe('ok');
     expect((await monitor.metrics()).nodes['b']?.connectedClients).toEqual({ report: 1, monitor: 1 });
+    expect(await monitor.prometheus()).not.toContain('kv_keys');
+    expect(await report.prometheus()).toContain('kv_keys');
     expect(await denialsOf(monitor)).toBe(0);
 
     await expect(files.writeFile('/large', 'new')).rejects.toMatchObject(denied('may not write @files'));
@@ -239,6 +242,63 @@ test('readers use the services without a denial, and the log of real denials is 
     expect(await denialsOf(monitor)).toBe(before + 50);
     expect(site.log.filter((line) => line.includes('the client monitor may not'))).toHaveLength(10);
     expect(await member.prometheus()).toMatch(/^quorate_node_denied_requests_total\{node="a"\} \d+$/m);
+  }));
+
+test.each([1, 2])('the transaction of a reader runs again after a conflict, in %d shards', (shards) =>
+  new Site().play(async (site) => {
+    const member = await site.start({ report: { read: ['@services'] } });
+    // Listing the locks must leave the layout open.
+    for await (const lock of (await Locks.open(member)).list('')) expect.unreachable(lock.name);
+    const own = await Kv.open(member, { shards });
+    const report = await site.connect('report');
+    const kv = await Kv.open(report);
+    let runs = 0;
+    const count = await kv.transact(async (t) => {
+      let found = 0;
+      for await (const _ of t.list('orders/')) found += 1;
+      if (++runs < 6) await own.put(`orders/${runs}`, 1);
+      return found;
+    }, patient);
+    expect([count, await denialsOf(report)]).toEqual([5, 0]);
+  }),
+);
+
+test('a reader never misses a key that moves between shards', () =>
+  new Site().play(async (site) => {
+    const own = await Kv.open(await site.start({ report: { read: ['@services'] } }), { shards: 2 });
+    const keys = [0, 1].map((shard) => [...'abcdefgh'].find((key) => shardOf(key, 2) === shard) as string);
+    const leave = (shard: number) =>
+      own.transact((t) => {
+        t.delete(keys[shard] as string);
+        t.put(keys[1 - shard] as string, 1);
+      });
+    const report = await site.connect('report');
+    const kv = await Kv.open(report);
+    let runs = 0;
+    // In the first run, the key leaves each shard just before that is read or validated.
+    let turn: Promise<unknown> = Promise.resolve();
+    for (const shard of [0, 1]) {
+      const group = await ServiceGroup.open(report, `quorate-services-${shard}`, patient);
+      const query = group.query.bind(group);
+      vi.spyOn(group, 'query').mockImplementation((asked, options) => {
+        if (runs > 1 || asked[0] !== 'validate') return query(asked, options);
+        turn = turn
+          .then(() => leave(shard))
+          .then(() => site.world.sleep(100))
+          .then(() => query(asked, options));
+        return turn;
+      });
+    }
+    const count = await kv.transact(async (t) => {
+      runs += 1;
+      let found = 0;
+      for (const [shard, key] of keys.entries()) {
+        if (runs === 1) await leave(shard);
+        if (await t.get(key)) found += 1;
+      }
+      return found;
+    }, patient);
+    expect([count, runs]).toEqual([1, 2]);
   }));
 
 test('a reader of shards gets past the locks of an abandoned transaction without a writer', () =>

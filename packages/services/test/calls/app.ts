@@ -1,5 +1,10 @@
 /** An app with every service, on the real `Cluster` in a simulated process. */
-import { type ClusterOptions, defineServiceActor, defineStateMachine } from '@quorate/consensus';
+import {
+  type Cluster,
+  type ClusterOptions,
+  defineServiceActor,
+  defineStateMachine,
+} from '@quorate/consensus';
 import { Database } from '@quorate/consensus/sql';
 import { databaseService } from '@quorate/consensus/sql/internal';
 import { defineActor } from '@quorate/core';
@@ -72,7 +77,7 @@ const echo = ({ argument }: { readonly argument: unknown }) => ({
   receive: (message: unknown) => message ?? argument,
 });
 
-const modules = {
+export const modules = {
   [urls.journal.href]: journal,
   [urls.box.href]: box,
   [urls.echo.href]: defineActor(echo),
@@ -105,6 +110,12 @@ export async function startApp(world: World, { storage, shards }: Setting, warn:
     });
   const process = spawn();
   const cluster = await process.start({ storage, ...machines });
+  const services = await openServices(cluster, shards);
+  await services.db.run('create table if not exists t (id, bytes)', [], patient);
+  return { world, spawn, process, ...services };
+}
+
+export async function openServices(cluster: Cluster, shards?: number) {
   const withPeers = <T>(open: () => Promise<T>) => (cluster.isOnEtcd ? (undefined as never) : open());
   const kv = await Kv.open(cluster, { ...patient, ...(shards && { shards }) });
   const [locks, names, jobs, boxes, db, group, files, available] = await Promise.all([
@@ -117,6 +128,5 @@ export async function startApp(world: World, { storage, shards }: Setting, warn:
     withPeers(() => Files.open(cluster, { ...patient, ttlMs, blockBytes: 1_024, smallFileBytes: 0 })),
     withPeers(() => AvailableKv.open(cluster, patient)),
   ]);
-  await db.run('create table if not exists t (id, bytes)', [], patient);
-  return { world, spawn, process, cluster, kv, locks, names, jobs, boxes, db, group, files, available };
+  return { cluster, kv, locks, names, jobs, boxes, db, group, files, available };
 }

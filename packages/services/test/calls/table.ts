@@ -46,7 +46,7 @@ const leaseKey = async ({ id, value }: Context, kv: Kv) => {
 };
 
 const kvRows: Record<string, Row> = {
-  'Kv.open': { call: ({ cluster, options }) => Kv.open(cluster, options()).then(done) },
+  'Kv.open': { right: 'read', call: ({ cluster, options }) => Kv.open(cluster, options()).then(done) },
   'Kv.put': {
     call: ({ kv, id, value, options }) => kv.put(id, value, options({ ifRevision: 0 })),
     effect: key,
@@ -69,23 +69,34 @@ const kvRows: Record<string, Row> = {
       }, options()),
     effect: async ({ kv, id }) => ((count) => count === 3 || count)(await kv.count(id)),
   },
-  'Kv.get': { given: putKey, call: async ({ kv, id, options }) => (await kv.get(id, options()))?.value },
+  'Kv.get': {
+    right: 'read',
+    given: putKey,
+    call: async ({ kv, id, options }) => (await kv.get(id, options()))?.value,
+  },
   'Kv.getMany': {
+    right: 'read',
     given: putKey,
     call: async ({ kv, id, options, changing }) =>
       (await kv.getMany(changing([id, 'a', 'b']), options()))[0]?.value,
   },
-  'Kv.count': { given: putKey, call: async ({ kv, id, options }) => (await kv.count(id, options())) === 1 },
+  'Kv.count': {
+    right: 'read',
+    given: putKey,
+    call: async ({ kv, id, options }) => (await kv.count(id, options())) === 1,
+  },
   'Kv.list': {
+    right: 'read',
     given: putKey,
     call: async ({ kv, id, options }) => (await all(kv.list(id, options())))[0]?.value,
   },
   'Kv.watch': {
+    right: 'read',
     given: putKey,
     call: async ({ kv, id, options }) => (await first(kv.watch(id, options({ initial: true }))))?.value,
   },
   'Kv.lease': { call: async ({ kv, options }) => (await kv.lease(options({ ttlMs }))).ttlMs === ttlMs },
-  'Kv.shards': { call: async ({ kv, options }) => (await kv.shards(options())).length > 0 },
+  'Kv.shards': { right: 'read', call: async ({ kv, options }) => (await kv.shards(options())).length > 0 },
   'Kv.rebalance': { call: ({ kv, options }) => kv.rebalance(options()).then(done) },
   'Kv.close': row({
     given: (context) => Kv.open(context.cluster).then((kv) => leaseKey(context, kv).then(() => kv)),
@@ -100,11 +111,13 @@ const kvRows: Record<string, Row> = {
     ...cleanup,
   }),
   'Transaction.get': {
+    right: 'read',
     given: putKey,
     call: ({ kv, id, options }) => kv.transact((t) => loosely(t, 'get', id, options())).then(Boolean),
     hasNoLimits: true,
   },
   'Transaction.list': {
+    right: 'read',
     given: putKey,
     call: ({ kv, id, options }) =>
       kv.transact(async (t) => (await all(t.list(id, options({ limit: 1 }))))[0]?.value),
@@ -116,7 +129,10 @@ const acquire = ({ locks, id, value }: Context) => locks.acquire(id, { value });
 const holder = async ({ locks, id }: Context) => (await first(locks.list(id)))?.holders[0]?.value;
 
 const lockRows: Record<string, Row> = {
-  'Locks.open': { call: ({ cluster, options }) => Locks.open(cluster, options({ ttlMs })).then(done) },
+  'Locks.open': {
+    right: 'read',
+    call: ({ cluster, options }) => Locks.open(cluster, options({ ttlMs })).then(done),
+  },
   'Locks.acquire': {
     call: ({ locks, id, value, options }) => locks.acquire(id, options({ value })),
     effect: holder,
@@ -137,10 +153,12 @@ const lockRows: Record<string, Row> = {
     call: (context) => context.locks.using(context.id, done, context.options()),
   },
   'Locks.holders': {
+    right: 'read',
     given: acquire,
     call: async ({ locks, id, options }) => (await first(locks.holders(id, options())))?.[0]?.value,
   },
   'Locks.list': {
+    right: 'read',
     given: acquire,
     call: async ({ locks, id, options }) => (await all(locks.list(id, options())))[0]?.holders[0]?.value,
   },
@@ -182,7 +200,10 @@ async function isNameLocked({ names, id }: Context): Promise<boolean> {
 }
 
 const nameRows: Record<string, Row> = {
-  'Names.open': { call: ({ cluster, options }) => Names.open(cluster, options({ ttlMs })).then(done) },
+  'Names.open': {
+    right: 'read',
+    call: ({ cluster, options }) => Names.open(cluster, options({ ttlMs })).then(done),
+  },
   'Names.write': {
     call: ({ names, id, value, options }) => names.write(`/${id}/file`, value, options()),
     effect: name,
@@ -193,17 +214,22 @@ const nameRows: Record<string, Row> = {
     effect: not(name),
   },
   'Names.read': {
+    right: 'read',
     given: writeName,
     call: async ({ names, id, options }) => (await names.read(`/${id}/file`, options()))?.contents,
   },
   'Names.list': {
+    right: 'read',
     given: writeName,
     call: async ({ names, id, options }) => (await names.list(`/${id}`, options())).length === 1,
   },
   'Names.watch': {
+    right: 'read',
     async call(context) {
       const events = context.names.watch(`/${context.id}/file`, context.options());
-      return (await Promise.all([first(events), writeName(context)]))[0]?.type === 'contents-changed';
+      return (
+        (await Promise.all([first(events), context.meanwhile(writeName)]))[0]?.type === 'contents-changed'
+      );
     },
   },
   'Names.lock': {
@@ -217,6 +243,7 @@ const nameRows: Record<string, Row> = {
     ...leased,
   },
   'Names.check': row({
+    right: 'read',
     given: ({ names, id }) => names.lock(`/${id}`),
     call: ({ names, options }, { sequencer }) => names.check(sequencer, options()),
   }),
@@ -238,7 +265,10 @@ const availableAt =
     (await available.get(id, { node })).values[0];
 
 const availableRows: Record<string, Row> = {
-  'AvailableKv.open': { call: ({ cluster, options }) => AvailableKv.open(cluster, options()).then(done) },
+  'AvailableKv.open': {
+    right: 'read',
+    call: ({ cluster, options }) => AvailableKv.open(cluster, options()).then(done),
+  },
   'AvailableKv.put': {
     call: ({ available, id, value, options }) => available.put(id, value, options({ node: 'a' })),
     effect: availableAt('a'),
@@ -251,10 +281,12 @@ const availableRows: Record<string, Row> = {
     lasts: 'memory',
   },
   'AvailableKv.get': {
+    right: 'read',
     given: putAvailable,
     call: async ({ available, id, options }) => (await available.get(id, options({ node: 'a' }))).values[0],
   },
   'AvailableKv.sync': {
+    right: 'read',
     given: putAvailable,
     call: (context) => context.available.sync(context.options()).then(() => availableAt('b')(context)),
   },
@@ -285,6 +317,7 @@ const mayHaveRun = 'a job that has started may have taken effect';
 
 const jobRows: Record<string, Row> = {
   'Jobs.open': {
+    right: 'read',
     call: ({ cluster, options }) => Jobs.open(cluster, options({ ttlMs, concurrency: 4 })).then(done),
   },
   'Jobs.run': {
@@ -303,18 +336,22 @@ const jobRows: Record<string, Row> = {
     effect: async ({ jobs, id }) => (await jobs.get(id)) && jobs.wait(id, patient),
   },
   'Jobs.wait': {
+    right: 'read',
     given: ({ jobs, id, value }) => jobs.enqueue(urls.keep, value, { id }),
     call: ({ jobs, id, options }) => jobs.wait(id, options()),
   },
   'Jobs.get': {
+    right: 'read',
     given: enqueueDelayed,
     call: async ({ jobs, id, options }) => (await jobs.get(id, options()))?.id === id,
   },
   'Jobs.list': {
+    right: 'read',
     given: enqueueDelayed,
     call: async ({ jobs, id, options }) => (await all(jobs.list(options({ queue: id })))).length === 1,
   },
   'Jobs.queues': {
+    right: 'read',
     given: enqueueDelayed,
     call: async ({ jobs, id, options }) => (await jobs.queues(options())).some((queue) => queue.name === id),
   },
@@ -368,6 +405,7 @@ const jobRows: Record<string, Row> = {
     effect: not(isScheduled),
   },
   'Jobs.schedules': {
+    right: 'read',
     given: schedule,
     call: async ({ jobs, id, options }) => (await jobs.schedules(options())).some((one) => one.name === id),
   },
@@ -411,7 +449,7 @@ const fileAt =
 const file = fileAt('file');
 
 const fileRows: Record<string, Row> = {
-  'Files.open': { call: ({ cluster, options }) => Files.open(cluster, options()).then(done) },
+  'Files.open': { right: 'read', call: ({ cluster, options }) => Files.open(cluster, options()).then(done) },
   'Files.writeFile': {
     call: (c) => c.files.writeFile(`/${c.id}/file`, bytesOf(c), c.options()),
     effect: file,
@@ -437,19 +475,23 @@ const fileRows: Record<string, Row> = {
     effect: not(file),
   },
   'Files.readFile': {
+    right: 'read',
     given: writeFile,
     call: ({ files, id, options }) => files.readFile(`/${id}/file`, options()).then(parsed),
   },
   'Files.createReadStream': {
+    right: 'read',
     given: writeFile,
     call: async ({ files, id, options }) =>
       parsed((await all(files.createReadStream(`/${id}/file`, options()))).join('')),
   },
   'Files.readdir': {
+    right: 'read',
     given: writeFile,
     call: async ({ files, id, options }) => (await files.readdir(`/${id}`, options())).length === 1,
   },
   'Files.stat': {
+    right: 'read',
     given: writeFile,
     call: async ({ files, id, options }) => (await files.stat(`/${id}/file`, options())).size === 1_500,
   },
@@ -473,6 +515,7 @@ const inSystem = (
 
 const actorRows: Record<string, Row> = {
   'DurableActors.open': {
+    right: 'read',
     call: ({ cluster, options }) => DurableActors.open(cluster, 'box', box, options()).then(done),
   },
   'DurableActors.at': {
@@ -488,19 +531,23 @@ const actorRows: Record<string, Row> = {
     },
   },
   'DurableActors.get': {
+    right: 'read',
     given: fillBox,
     call: async ({ boxes, id, options }) => (await boxes.get(id, options()))?.value,
   },
   'DurableActors.list': {
+    right: 'read',
     given: fillBox,
     call: async ({ boxes, id, options }) => (await all(boxes.list(id, options())))[0]?.state.value,
   },
   'DurableActors.entries': {
+    right: 'read',
     given: fillBox,
     call: async ({ boxes, id, options }) =>
       (await all(boxes.entries(id, 'values', options({ limit: 1 }))))[0]?.[1],
   },
   'DurableActors.watch': {
+    right: 'read',
     given: fillBox,
     call: async ({ boxes, id, options }) => (await first(boxes.watch(id, options())))?.value,
   },
@@ -559,7 +606,10 @@ const inTransaction = (call: (context: Context, tx: SqlTransaction) => Promise<u
 });
 
 const sqlRows: Record<string, Row> = {
-  'Database.open': { call: ({ cluster, options }) => Database.open(cluster, 'db', options()).then(done) },
+  'Database.open': {
+    right: 'read',
+    call: ({ cluster, options }) => Database.open(cluster, 'db', options()).then(done),
+  },
   'Database.run': { call: (c) => c.db.run(insert, valuesOf(c), c.options()), effect: sqlRow },
   'Database.execute': { call: (c) => c.db.execute(insert, valuesOf(c), c.options()), effect: sqlRow },
   'Database.batch': {
@@ -572,10 +622,17 @@ const sqlRows: Record<string, Row> = {
     effect: sqlRow,
   },
   'Database.query': {
+    right: 'read',
     given: insertRow,
     call: ({ db, id, options, changing }) => db.query(select, changing([id]), options()).then(valueIn),
   },
+  'Database.execute with a pragma': {
+    call: async ({ db, options }) =>
+      (await db.execute('pragma table_info(t)', [], options())).rows.length === 2,
+    right: 'read',
+  },
   'Database.stream': {
+    right: 'read',
     given: insertRow,
     call: ({ db, id, options, changing }) => all(db.stream(select, changing([id]), options())).then(valueIn),
   },
@@ -606,6 +663,7 @@ function journalRows(owner: string, journalOf: (context: Context) => Journal): R
       effect: (context) => journalOf(context).query({ id: context.id }),
     },
     [`${owner}.query`]: {
+      right: 'read',
       given: (context) => journalOf(context).propose(context.value),
       call: (context) => journalOf(context).query(context.value, context.options()),
     },
@@ -636,7 +694,7 @@ function leadershipRows(owner: string, groupOf: (context: Context) => Led): Reco
 }
 
 const openJournal = ({ cluster, id }: Context) =>
-  cluster.openGroup(id, { stateMachine: urls.journal, ...patient });
+  cluster.openGroup(id, { stateMachine: 'journal', ...patient });
 const holds = ({ world }: Context, path: string) => world.machine('host').disk.content.paths().includes(path);
 const hasBackup = async (context: Context) => holds(context, `/${context.id}/backup.json`);
 
@@ -655,15 +713,18 @@ const clusterRows: Record<string, Row> = {
     lasts: 'memory',
   }),
   'Group.followVersion': {
+    right: 'read',
     call: async ({ group, options }) => (await group.followVersion(1, options())) === 1,
   },
-  'Cluster.ready': { call: ({ cluster, options }) => cluster.ready(options()).then(done) },
+  'Cluster.ready': { right: 'read', call: ({ cluster, options }) => cluster.ready(options()).then(done) },
   'Cluster.members': {
+    right: 'read',
     call: async ({ cluster, options }) => (await cluster.members(options())).length === 3,
   },
-  'Cluster.health': { call: ({ cluster, options }) => cluster.health(options()).then(done) },
-  'Cluster.metrics': { call: ({ cluster, options }) => cluster.metrics(options()).then(done) },
+  'Cluster.health': { right: 'read', call: ({ cluster, options }) => cluster.health(options()).then(done) },
+  'Cluster.metrics': { right: 'read', call: ({ cluster, options }) => cluster.metrics(options()).then(done) },
   'Cluster.prometheus': {
+    right: 'read',
     call: async ({ cluster, options }) => (await cluster.prometheus(options())).includes('quorate_'),
   },
   'Cluster.inspect': {
@@ -671,7 +732,7 @@ const clusterRows: Record<string, Row> = {
     hasNoLimits: true,
   },
   'Cluster.openGroup': {
-    call: ({ cluster, id, options }) => cluster.openGroup(id, options({ stateMachine: urls.journal })),
+    call: ({ cluster, id, options }) => cluster.openGroup(id, options({ stateMachine: 'journal' })),
     effect: ({ cluster, id }) => cluster.removeGroup(id),
     isExclusive: true,
     mayRemain: 'the group may have been created, empty, and the next call opens it',

@@ -14,6 +14,8 @@ export interface Context extends App {
   changing<T extends object>(argument: T): T;
   /** Makes a call within a callback, after which the arguments may be changed again. */
   andChange<T>(call: () => T): T;
+  /** Makes a change that the call waits for, with the rights that this needs. */
+  meanwhile(change: (context: Context) => Promise<unknown>): Promise<unknown>;
 }
 
 export interface Row<Given = unknown> {
@@ -27,6 +29,8 @@ export interface Row<Given = unknown> {
    * - `memory`: a restart loses the state.
    */
   readonly lasts?: 'lease' | 'memory';
+  /** The right that a named client needs. Without one here, `rights.test.ts` expects a reader to be denied. */
+  readonly right?: 'read';
   /** It has to take effect whatever its options are. */
   readonly isCleanup?: true;
   /** Its trials would disturb each other, so they take turns. */
@@ -164,7 +168,16 @@ class Trial {
       if (kind === 'changed arguments') this.#arguments.splice(0).forEach(spoil);
       return running;
     };
-    return { ...app, id: this.id, value: changing(valueFor(this.id)), options, changing, andChange };
+    const context: Context = {
+      ...app,
+      id: this.id,
+      value: changing(valueFor(this.id)),
+      options,
+      changing,
+      andChange,
+      meanwhile: (change) => change(context),
+    };
+    return context;
   }
 }
 
@@ -178,7 +191,7 @@ const allowedCodes: Record<Disturbance['kind'], readonly string[]> = {
   'a stop': ['ERR_STOPPED', 'ERR_OUTCOME_UNKNOWN'],
 };
 
-function valueFor(id: string): Value {
+export function valueFor(id: string): Value {
   return { id, items: [1, 2] };
 }
 

@@ -35,6 +35,8 @@ export interface Environment extends Capabilities {
   readonly hasNamedClients?: boolean;
   /** Aborted if this is a named client that may not write everything, or when it becomes one. The members enforce that. */
   restriction?(): AbortSignal;
+  /** Whether the members have told this named client that it lacks a right to `@services`. */
+  lacksOnServices?(right: 'read' | 'write'): boolean;
   /** The error for all calls, for as long as the members reject this named client. */
   revocation?(): CodedError | undefined;
   /** What to do, while this process is only a client and reaches no member. */

@@ -39,7 +39,8 @@ export interface HostCalls {
 }
 
 /** The part that a process takes in a cluster with addresses. */
-export interface ProcessRole extends Pick<Environment, 'hasNamedClients' | 'restriction' | 'revocation'> {
+export interface ProcessRole
+  extends Pick<Environment, 'hasNamedClients' | 'restriction' | 'lacksOnServices' | 'revocation'> {
   /** The members that run in this process, or in the owner of its shared directory. A client has none. */
   readonly ownMembers: readonly NodeId[];
   readonly hasClientSecret: boolean;

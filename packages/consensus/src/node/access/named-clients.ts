@@ -5,6 +5,7 @@ import {
   type ClientList,
   clientWith,
   covers,
+  may,
   type NamedClient,
   parseClientList,
   readClientsText,
@@ -89,6 +90,7 @@ export class NamedClients {
     return {
       peer,
       isRestricted,
+      lacksOnServices: (['read', 'write'] as const).filter((right) => !may(client, right, '@services')),
       lets: isRestricted ? new ClientGate(this.#gateParts, peer, client).lets : undefined,
       onAttached: () => void this.#linked.add(linked),
       onClosed: () => void this.#linked.delete(linked),

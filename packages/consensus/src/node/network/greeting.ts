@@ -41,6 +41,8 @@ export interface MemberAnswer extends MemberGreeting {
   readonly roster: ClusterRoster;
   /** Only to a named client: whether it lacks the right to write everything, and so leaves background work to others. */
   readonly isRestricted?: boolean | undefined;
+  /** Only to a named client, and not from releases up to 0.4.0: the rights to `@services` that it lacks. */
+  readonly lacksOnServices?: readonly string[] | undefined;
 }
 
 /** From a process that is not yet part of a cluster, in a hello and in its answer. */
@@ -77,6 +79,7 @@ export const memberAnswerSchema = fields<MemberAnswer>({
   ...memberFields,
   roster: rosterSchema,
   isRestricted: optional(flag),
+  lacksOnServices: optional(list(id, 8)),
 });
 export const memberPingSchema = fields<MemberPing>({ synced: finite, cannotDial: flag, isBlocked: flag });
 export const founderGreetingSchema = fields<FounderGreeting>({

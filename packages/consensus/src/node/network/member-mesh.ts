@@ -44,6 +44,7 @@ export interface ClientAdmission
   extends Required<Pick<Admission, 'peer' | 'onAttached'>>,
     Pick<LinkTerms, 'lets' | 'onClosed'> {
   readonly isRestricted: boolean;
+  readonly lacksOnServices: readonly string[];
 }
 
 export interface MemberMeshParts extends Pick<AddressProbesParts, 'onBlocked'> {
@@ -221,11 +222,11 @@ export class MemberMesh {
       const { clients } = this.#parts;
       if (clients === undefined || !name.startsWith(clientPrefix))
         return { about: answer(), terms: { isGuest: true, ...patience } };
-      const { peer, onAttached, isRestricted, ...terms } = clients.admit(name, credentials);
+      const { peer, onAttached, isRestricted, lacksOnServices, ...terms } = clients.admit(name, credentials);
       return {
         peer,
         onAttached,
-        about: { ...answer(), isRestricted },
+        about: { ...answer(), isRestricted, lacksOnServices },
         terms: { isGuest: true, ...patience, ...terms },
       };
     }

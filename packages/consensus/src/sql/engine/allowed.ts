@@ -23,9 +23,14 @@ const functions = setOf(`
 
 export const modules = setOf('fts5 fts5vocab rtree rtree_i32');
 
-const pragmas = setOf(`
+/** The argument of these names what to read, and sets nothing. */
+const readingPragmas = setOf(`
   table_info table_xinfo index_list index_info index_xinfo foreign_key_list foreign_key_check integrity_check
-  quick_check user_version application_id foreign_keys defer_foreign_keys legacy_alter_table`);
+  quick_check`);
+const pragmas: ReadonlySet<string> = new Set([
+  ...readingPragmas,
+  ...setOf('user_version application_id foreign_keys defer_foreign_keys legacy_alter_table'),
+]);
 /** The modules ask for these themselves, and name the database. A join with `pragma_data_version` names none. */
 const pragmasOfModules = setOf('data_version page_size');
 
@@ -59,6 +64,16 @@ export function firstKeywordOf(text: string): string {
 /** Only SQLite can tell whether a statement that begins with WITH writes. */
 export function mayOnlyRead(text: string): boolean {
   return ['select', 'values', 'with', 'explain'].includes(firstKeywordOf(text));
+}
+
+/**
+ * Whether to try a statement outside a transaction as a query first.
+ * @param limits apply only to a write, so a pragma for which they are raised remains one
+ */
+export function mayBeQuery(text: string, limits?: object): boolean {
+  if (firstKeywordOf(text) !== 'pragma') return mayOnlyRead(text);
+  const { name, value } = pragmaOf(text);
+  return limits === undefined && (value === undefined ? pragmas : readingPragmas).has(name);
 }
 
 export function isSavepoint(text: string): boolean {

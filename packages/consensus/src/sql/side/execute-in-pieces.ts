@@ -4,7 +4,7 @@ import type { GroupSource } from '../../client/groups/group-source.ts';
 import { databaseMachine } from '../../cluster/app/app-modules.ts';
 import { Database, type SqlCallOptions, sqlCodeOf, withoutLimits } from '../database.ts';
 import { DatabaseGroup } from '../database-group.ts';
-import { mayOnlyRead } from '../engine/allowed.ts';
+import { mayBeQuery } from '../engine/allowed.ts';
 import type { SqlParameters, SqlResult } from '../engine/values.ts';
 import { statementOf } from '../named-values.ts';
 import { readInPieces } from './long-reads.ts';
@@ -17,7 +17,7 @@ export async function* executeInPieces(
   options: SqlCallOptions,
 ): AsyncGenerator<SqlResult> {
   const plain = withoutLimits(options);
-  if (mayOnlyRead(text)) {
+  if (mayBeQuery(text, options.limits)) {
     const untilMs = cluster.clock.nowMs() + (options.timeoutMs ?? Number.MAX_SAFE_INTEGER);
     const calls = await cluster.openGroup(name, { ...plain, stateMachine: databaseMachine.key });
     try {

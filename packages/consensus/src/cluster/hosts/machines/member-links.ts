@@ -47,6 +47,8 @@ export class MemberLinks {
   readonly #remotes = new Map<NodeId, Remote>();
   readonly #warnings: RareWarnings;
   #seedDiallers: readonly LinkDialler[] = [];
+  /** From the latest answer, because the members end the links of a client whose rights change. */
+  #lacksOnServices: readonly string[] = [];
   #restriction = new AbortController();
   /** Whether a member has ever admitted this process as a named client. */
   #isNamed = false;
@@ -77,6 +79,11 @@ export class MemberLinks {
   /** See `Environment.restriction`. */
   get restriction(): AbortSignal {
     return this.#restriction.signal;
+  }
+
+  /** See `Environment.lacksOnServices`. */
+  lacksOnServices(right: string): boolean {
+    return this.#lacksOnServices.includes(right);
   }
 
   /** Set if there is no link and most members do not list this client, so that a member that is down does not hide it. */
@@ -187,6 +194,7 @@ export class MemberLinks {
         const answer = memberAnswerSchema(about, 'hello');
         roster = answer.roster;
         this.#noteRights(remote, answer.isRestricted);
+        this.#lacksOnServices = answer.lacksOnServices ?? [];
         address.reachedAt(dialled, answer.address);
         return { isGuest: false, silenceMs: silenceMsOf(roster) };
       },

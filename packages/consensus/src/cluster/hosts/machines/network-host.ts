@@ -67,6 +67,7 @@ export class NetworkHost implements Host {
       ownMembers: nearby?.nodes ?? [],
       hasClientSecret: parts.self.startsWith(clientPrefix),
       hasNamedClients: nearby?.host.network?.clientsFile !== undefined,
+      lacksOnServices: (right) => this.#links.lacksOnServices(right),
       restriction: () => this.#links.restriction,
       revocation: () => app.clients.revocation,
     };
