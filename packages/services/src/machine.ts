@@ -63,6 +63,7 @@ export function defineServices(
       skipsTrials,
       untoldVersion: versionAtLevel3,
       state: () => state,
+      snapshotForBackup: () => state.snapshot({ withHistories: false }),
       problem: () => state.problem,
       removedBytes: () => state.removedBytes,
       usesReserve: (command) => state.usesReserve(command as Command),

@@ -1,7 +1,8 @@
 /** Reads a log, snapshots and a lock as they are: nothing is locked, repaired or removed. */
+import { resolve } from 'node:path';
 import type { FileSystem } from './disk/file-system.ts';
 import { isKernelLockHeld } from './lock/kernel-lock.ts';
-import { nameOf, recordedHolder } from './lock/lock-claim.ts';
+import { holderStateIn, nameOf, recordedHolder } from './lock/lock-claim.ts';
 import { describeSelf, isHolderRunning } from './lock/lock-holder.ts';
 import {
   blockPayloadBytes,
@@ -103,6 +104,10 @@ export async function inspectLock(
   const holder = await recordedHolder(directory);
   const isRunning = holder?.hasKernelLock
     ? await isKernelLockHeld(directory)
-    : holder && (await isHolderRunning(holder, await describeSelf()));
+    : await holderStateIn(resolve(directory)).then(
+        (state) => (state === 'unknown' ? undefined : state === 'alive'),
+        // The socket of another user cannot be tried, but its process can be seen.
+        async () => holder && isHolderRunning(holder, await describeSelf()),
+      );
   return { pid: holder?.pid, host: holder?.host, isRunning };
 }

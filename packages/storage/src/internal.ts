@@ -6,4 +6,5 @@ export { startPatientDiskThread } from './disk/disk-thread.ts';
 export { knownSpace, privateMode } from './disk/file-system.ts';
 export { missingFiles } from './disk/missing-files.ts';
 export { checkFileName } from './disk/platform-calls.ts';
+export { unknownHolderError } from './lock/directory-lock.ts';
 export { openPlace } from './lock/lock-claim.ts';

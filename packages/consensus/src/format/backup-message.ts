@@ -10,15 +10,23 @@ export const holdMsMax = 1_000;
 export const abandonedAfterMs = 60_000;
 export const partBytesMax = 256 * 1024;
 
+/**
+ * The snapshot of a group, or the files of the service actors. In `offers`, each file is preceded by a part with its path
+ * and its SHA-256, which is empty for a very large file.
+ */
+export type StreamName = number | 'files' | 'offers';
+
 export type BackupRequest =
-  /** From now on the service actors keep their files. */
+  /** From now on the service actors keep their files. Answered with `true` by a node that has the stream `offers`. */
   | readonly ['begin']
   /** The node leads these groups. Answered with their applied indexes, when nothing is in progress in them any more. */
   | readonly ['hold', groups: readonly number[]]
   /** Takes the snapshots of the held groups, and lets them continue. Answered with a `TakenGroup` for each. */
   | readonly ['take']
   /** Answered with a `Part` of a group's snapshot, or of the service actors' files; null after the last. */
-  | readonly ['read', stream: number | 'files', part: number]
+  | readonly ['read', stream: StreamName, part: number]
+  /** Reads the next part of `offers` without the file that was just offered. */
+  | readonly ['skip', part: number]
   | readonly ['renew']
   | readonly ['end'];
 
@@ -62,10 +70,16 @@ export function decodeBackupRequest(wire: unknown): { attempt: string; request: 
       return { attempt, request: [type] };
     case 'hold':
       return { attempt, request: [type, numbers(first, at)] };
+    case 'skip':
+      return { attempt, request: [type, integer()(first, at)] };
     case 'read':
       return {
         attempt,
-        request: [type, first === 'files' ? first : integer()(first, at), integer()(second, at)],
+        request: [
+          type,
+          first === 'files' || first === 'offers' ? first : integer()(first, at),
+          integer()(second, at),
+        ],
       };
     default:
       throw new CodedError('ERR_FRAME_INVALID', `${at}: unknown kind`, {});

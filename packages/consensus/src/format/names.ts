@@ -75,3 +75,16 @@ export function groupOfReplicaActor(name: string): number | undefined {
   const digits = /^replica-(\d+)$/.exec(name)?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
+
+const librariesByKey = new Map([
+  ['quorate-services', 'quorate/services'],
+  ['quorate-sql', 'quorate/sql'],
+]);
+
+/** How a process gets the state machines with these keys. @param forOwn the advice for those that are not built in */
+export function missingMachineAdvice(keys: readonly string[], forOwn: string): string {
+  const steps = keys.map((key) =>
+    librariesByKey.has(key) ? `add import '${librariesByKey.get(key)}' to the app` : forOwn,
+  );
+  return [...new Set(steps)].join('; ');
+}

@@ -20,6 +20,7 @@ import {
   decodeBackupRequest,
   encodeTaken,
   holdMsMax,
+  type StreamName,
   tryAgain,
 } from '../format/backup-message.ts';
 import { describeGroup } from '../format/names.ts';
@@ -27,7 +28,7 @@ import type { LogIndex } from '../protocols/protocol.ts';
 import type { OpenedReplica } from '../replication/replica/open-replica.ts';
 import { SnapshotAhead } from '../replication/replica/snapshots/snapshot-ahead.ts';
 import { drained } from '../replication/state/state-bytes.ts';
-import { PartStream, partsOfFiles, partsOfSnapshot } from './part-stream.ts';
+import { offersOfFiles, PartStream, partsOfFiles, partsOfSnapshot } from './part-stream.ts';
 
 export interface BackupSourceParts {
   readonly node: NodeId;
@@ -88,6 +89,7 @@ export class BackupSource {
     open.expiry = this.#parts.timers.after(abandonedAfterMs, () => void this.#end(id));
     switch (request[0]) {
       case 'begin':
+        return true;
       case 'renew':
         return null;
       case 'hold':
@@ -96,6 +98,8 @@ export class BackupSource {
         return open.attempt.take();
       case 'read':
         return open.attempt.stream(request[1]).read(request[2]);
+      case 'skip':
+        return open.attempt.stream('offers').read(request[1], true);
       default:
         return assertNever(request, 'backup request');
     }
@@ -111,7 +115,7 @@ export class BackupSource {
 
 class Attempt {
   readonly #parts: BackupSourceParts;
-  readonly #streams = new Map<number | 'files', PartStream>();
+  readonly #streams = new Map<StreamName, PartStream>();
   /** A stream that was never read does not close its image. */
   readonly #images: SnapshotReader[] = [];
   /** What lets each held group continue; empty when nothing is held. */
@@ -124,6 +128,7 @@ class Attempt {
   constructor(parts: BackupSourceParts) {
     this.#parts = parts;
     this.#streams.set('files', new PartStream(partsOfFiles(parts.fileSystem, parts.servicesDirectory)));
+    this.#streams.set('offers', new PartStream(offersOfFiles(parts.fileSystem, parts.servicesDirectory)));
   }
 
   hold(groups: readonly number[]): Promise<readonly LogIndex[]> {
@@ -141,7 +146,7 @@ class Attempt {
     }
   }
 
-  stream(name: number | 'files'): PartStream {
+  stream(name: StreamName): PartStream {
     const stream = this.#streams.get(name);
     if (stream === undefined)
       throw tryAgain(`${this.#parts.node} has taken no snapshot of ${describeGroup(name)}`);
@@ -184,6 +189,7 @@ class Attempt {
       ? drained(image)
       : state.trials.take({
           clock,
+          isForBackup: true,
           draw(take) {
             const snapshot = take();
             if (snapshot.isFixed) return snapshot;

@@ -1,6 +1,10 @@
 /** What a node gives to a backup, in numbered parts that are made only when they are asked for. */
+import { createHash } from 'node:crypto';
 import { errnoOf, type FileSystem } from '@quorate/storage';
 import { type Part, partBytesMax, tryAgain } from '../format/backup-message.ts';
+
+/** Reading a larger file for its checksum could take longer than the client waits for one answer. */
+const summedBytesMax = 128 * 2 ** 20;
 
 export class PartStream {
   readonly #parts: AsyncGenerator<Part>;
@@ -11,11 +15,11 @@ export class PartStream {
     this.#parts = parts;
   }
 
-  /** Null after the last part. */
-  read(number: number): Promise<Part | null> {
+  /** Null after the last part. @param skips whether the client declines the file that the previous part has offered */
+  read(number: number, skips = false): Promise<Part | null> {
     if (number === this.#latest?.number) return this.#latest.part;
     if (number !== (this.#latest?.number ?? -1) + 1) throw tryAgain(`part ${number} is not the next one`);
-    const part = this.#parts.next().then(({ done, value }) => (done === true ? null : value));
+    const part = this.#parts.next(skips).then(({ done, value }) => (done === true ? null : value));
     this.#latest = { number, part };
     return part;
   }
@@ -40,13 +44,40 @@ export async function* partsOfSnapshot(chunks: AsyncIterable<Uint8Array>): Async
   yield ['', Buffer.concat(pieces), true];
 }
 
-/** All files below `root`, except those that are named as unfinished. */
-export async function* partsOfFiles(fileSystem: FileSystem, root: string, folder = ''): AsyncGenerator<Part> {
+export async function* partsOfFiles(fileSystem: FileSystem, root: string): AsyncGenerator<Part> {
+  for await (const path of pathsBelow(fileSystem, root)) yield* partsOfFile(fileSystem, root, path);
+}
+
+/** The checksums are of the bytes on the disk, so a damaged copy never passes for an intact one. */
+export async function* offersOfFiles(fileSystem: FileSystem, root: string): AsyncGenerator<Part> {
+  for await (const path of pathsBelow(fileSystem, root)) {
+    const checksum = await checksumOf(partsOfFile(fileSystem, root, path));
+    if (checksum === undefined) continue;
+    const skips = yield [path, checksum, false];
+    if (skips !== true) yield* partsOfFile(fileSystem, root, path);
+  }
+}
+
+/** Undefined if there is no such file. */
+async function checksumOf(parts: AsyncIterable<Part>): Promise<Uint8Array | undefined> {
+  const hash = createHash('sha256');
+  let sizeBytes = 0;
+  for await (const [, bytes, isLast] of parts) {
+    hash.update(bytes);
+    sizeBytes += bytes.byteLength;
+    if (isLast) return hash.digest();
+    if (sizeBytes > summedBytesMax) return new Uint8Array(0);
+  }
+  return undefined;
+}
+
+/** All files and empty folders below `root`, except those that are named as unfinished. */
+async function* pathsBelow(fileSystem: FileSystem, root: string, folder = ''): AsyncGenerator<string> {
   for (const name of await namesIn(fileSystem, `${root}/${folder}`)) {
     if (name.endsWith('.tmp')) continue;
     const path = folder + name;
     const hasEntries = (await namesIn(fileSystem, `${root}/${path}`)).length > 0;
-    yield* hasEntries ? partsOfFiles(fileSystem, root, `${path}/`) : partsOfFile(fileSystem, root, path);
+    yield* hasEntries ? pathsBelow(fileSystem, root, `${path}/`) : [path];
   }
 }
 

@@ -205,6 +205,14 @@ export class History {
     return rowsOf([...this.#segments], this.#floor, this.#end);
   }
 
+  /**
+   * For a backup: a change without a key or value, which the restore drops. It keeps the position, because a restored
+   * history that began below an old cursor would accept that cursor and skip changes.
+   */
+  positionRows(): readonly ChangeRow[] {
+    return this.#end === 0 ? [] : [[this.#end, '', 0]];
+  }
+
   /** The value is kept, so it must not be a view of a larger buffer. */
   add([position, key, revision, value]: ChangeRow): void {
     if (this.#segments.length === 0) [this.#floor, this.#end] = [position - 1, position - 1];

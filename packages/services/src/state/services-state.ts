@@ -482,7 +482,8 @@ export class ServicesState {
   }
 
   /** The names of the tables and the fields of their rows are a stored format. A new part adds a table. */
-  snapshot(): AsyncIterable<Uint8Array> {
+  snapshot({ withHistories = true } = {}): AsyncIterable<Uint8Array> {
+    const rowsOf = (history: History) => (withHistories ? history.rows() : history.positionRows());
     return snapshotTables({
       revision: [this.revision],
       countFrom: this.#countFrom === undefined ? [] : [this.#countFrom],
@@ -490,10 +491,10 @@ export class ServicesState {
       wallTime: this.#context.wall.nowMs === 0 ? [] : [this.#context.wall.nowMs],
       entries: this.#kv.rows(),
       heldBack: [...this.#kv.heldBack],
-      changes: this.#histories.kv.rows(),
+      changes: rowsOf(this.#histories.kv),
       locks: this.#locks.rows(),
       nodes: this.#tree.store.rows(),
-      events: this.#histories.names.rows(),
+      events: rowsOf(this.#histories.names),
       layout: this.#layout === undefined ? [] : [this.#layout],
       historyLimits: [this.#histories.kv.limits],
       transactions: this.#participant.rows(),

@@ -303,15 +303,23 @@ function inUseError(
   level: number,
   { state, holder }: HolderFacts,
 ): CodedError {
-  const isKnown = state === 'alive';
-  const isSelf = isKnown && isSameProcess(holder, self);
-  const who = isSelf ? thisProcess : saidOf(holder);
-  const message = isKnown
-    ? `${path} is in use by ${who}`
-    : `${path} is locked by ${who}, which does not respond and may still be running. ` +
-      `If it has stopped, remove ${path}/${nameOf(level)}, or start with takeOverLock: true`;
+  if (state !== 'alive') return unknownHolderError(path, holder, level);
+  const message = `${path} is in use by ${isSameProcess(holder, self) ? thisProcess : saidOf(holder)}`;
   const { pid, host } = holder ?? {};
-  return new CodedError('ERR_DIRECTORY_IN_USE', message, { directory: path, isKnown, pid, host });
+  return new CodedError('ERR_DIRECTORY_IN_USE', message, { directory: path, isKnown: true, pid, host });
+}
+
+interface HolderName {
+  readonly pid: number | undefined;
+  readonly host: string | undefined;
+}
+
+export function unknownHolderError(path: string, holder: HolderName | undefined, level = 0): CodedError {
+  const message =
+    `${path} is locked by ${saidOf(holder)}, which does not respond and may still be running. ` +
+    `If it has stopped, remove ${path}/${nameOf(level)}, or start with takeOverLock: true`;
+  const { pid, host } = holder ?? {};
+  return new CodedError('ERR_DIRECTORY_IN_USE', message, { directory: path, isKnown: false, pid, host });
 }
 
 function warningOf(path: string, self: LockHolder, { state, holder }: HolderFacts): string | undefined {
@@ -332,6 +340,6 @@ function isSameProcess(holder: LockHolder | undefined, self: LockHolder): boolea
   );
 }
 
-function saidOf(holder: LockHolder | undefined): string {
-  return holder === undefined ? 'another process' : `process ${holder.pid} on ${holder.host}`;
+function saidOf(holder: HolderName | undefined): string {
+  return holder?.pid === undefined ? 'another process' : `process ${holder.pid} on ${holder.host}`;
 }

@@ -193,11 +193,14 @@ export interface HolderFacts {
   readonly holder: LockHolder | undefined;
 }
 
+/** A process that only inspects the directory has no claim, and so no name. */
+type Onlooker = Pick<Claim, 'isLocal' | 'self'> & Partial<Pick<Claim, 'name'>>;
+
 /** @param socket its name in the directory. @param claim undefined for a holder without a record */
 export async function lookAtHolder(
   { path, socketPath }: LockPlace,
   { socket, claim }: { readonly socket: string; readonly claim: string | undefined },
-  own: Claim,
+  own: Onlooker,
 ): Promise<HolderFacts> {
   const hasAnswered = await answers(`${socketPath}/${socket}`);
   const record = claim === undefined ? undefined : await findRecord(path, claim);
@@ -216,10 +219,19 @@ export async function lookAtHolder(
   return { state, holder };
 }
 
-function isListed(claim: string | undefined, own: Claim): Promise<boolean> {
-  return claim === undefined
-    ? isFirstReleaseListeningBeside(recordOf(own.name))
-    : isListeningOn(socketOf(claim));
+/** Judges the holder of a directory as a start does, but writes nothing there. */
+export async function holderStateIn(directory: string): Promise<HolderState> {
+  if (!rulesOf().hasSocketFiles) return 'unknown';
+  const claim = claimAt(await readlink(`${directory}/${nameOf(0)}`).catch(() => ''));
+  const socket = claim === undefined ? nameOf(0) : socketOf(claim);
+  const own = { isLocal: await isOnLocalFileSystem(directory), self: await describeSelf() };
+  const place = await openPlace(directory);
+  return (await lookAtHolder(place, { socket, claim }, own).finally(() => place.close())).state;
+}
+
+async function isListed(claim: string | undefined, { name }: Onlooker): Promise<boolean> {
+  if (claim !== undefined) return isListeningOn(socketOf(claim));
+  return name !== undefined && isFirstReleaseListeningBeside(recordOf(name));
 }
 
 /** Writes the record and locks it until it is closed, where the kernel has such locks. @returns its descriptor */

@@ -16,6 +16,7 @@ import { callerVersionOf, logsEffects, versionChangeOfActors } from '../../forma
 import type { NextEpoch } from '../../format/epoch.ts';
 import type { NamedGroup, WantedGroup } from '../../format/group-catalog.ts';
 import type { MemberStatus } from '../../format/message.ts';
+import { missingMachineAdvice } from '../../format/names.ts';
 import type { AlgorithmRules } from '../../replication/algorithm.ts';
 import type { Client } from '../client.ts';
 import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from '../waiting-call.ts';
@@ -556,8 +557,10 @@ async function servedBy(machine: GroupMachine, signal: AbortSignal): Promise<rea
 
 function closedError(closed: readonly NamedGroup[]): CodedError {
   const groups = closed.map(({ name, key }) => `${name} (key ${key})`).join(', ');
-  const line =
-    `the change needs every group, and this process has no state machine for ${groups}: ` +
-    'call openGroup first, or add the key to the option stateMachines';
-  return new CodedError('ERR_MODULE_INVALID', line, { names: closed.map(({ name }) => name) });
+  const advice = missingMachineAdvice(
+    closed.map(({ key }) => key),
+    'call openGroup first, or add the key to the option stateMachines',
+  );
+  const line = `the change needs every group, and this process has no state machine for ${groups}: ${advice}`;
+  return new CodedError('ERR_MODULE_INVALID', line, { names: closed.map(({ name }) => name), advice });
 }

@@ -8,7 +8,7 @@
 import { dirname } from 'node:path';
 import { CodedError, integer, list, messageOf, type NodeId, optionInvalid, text } from '@quorate/core';
 import { type FileSystem, moveDirectory, readSealed, writeSealed } from '@quorate/storage';
-import { checkFileName } from '@quorate/storage/internal';
+import { checkFileName, superblockName } from '@quorate/storage/internal';
 import type { PresentForm } from '../../client/groups/epoch-order.ts';
 import { type Addresses, addressesSchema } from '../../format/roster.ts';
 import { groupsMax } from '../../format/tuning.ts';
@@ -86,6 +86,7 @@ export function ownNodesOf(identity: ClusterIdentity): readonly NodeId[] {
 }
 
 export const identityName = 'cluster.json';
+export const manifestName = 'backup.json';
 /** The name of the identity until a restore is finished. */
 export const restoringName = 'cluster.json.restoring';
 const format = 4;
@@ -100,12 +101,14 @@ export async function openClusterDirectory(
   fileSystem: FileSystem,
   directory: string,
   wanted: ClusterIdentity,
+  warn?: (message: string) => void,
 ): Promise<{ readonly identity: ClusterIdentity; readonly isNew: boolean }> {
   await fileSystem.makeDirectory(directory);
   const names = await fileSystem.list(directory);
   if (!names.includes(identityName)) {
     requireBlank(directory, names, wanted.members);
     for (const node of wanted.members) checkFileName('nodes', node);
+    await warnOfMisplacedData(fileSystem, directory, names, warn);
     await writeIdentity(fileSystem, directory, wanted);
     return { identity: wanted, isNew: true };
   }
@@ -137,6 +140,33 @@ export function requireBlank(directory: string, names: readonly string[], member
     );
   }
   checkFolderNames('nodes', members, names);
+}
+
+const markersShownMax = 5;
+
+/**
+ * Looks for data in a blank directory and one level below, where `mv` puts a folder if its target exists. This is only
+ * a warning, because an app may keep its backups or another cluster there.
+ */
+export async function warnOfMisplacedData(
+  fileSystem: FileSystem,
+  directory: string,
+  names: readonly string[],
+  warn: ((message: string) => void) | undefined,
+): Promise<void> {
+  const isMarker = (name: string): boolean => [identityName, manifestName, superblockName].includes(name);
+  const found = names.filter(isMarker);
+  for (const name of names.filter((one) => !one.startsWith('lock.'))) {
+    const inside = await fileSystem.list(`${directory}/${name}`).catch(() => []);
+    found.push(...inside.filter(isMarker).map((marker) => `${name}/${marker}`));
+  }
+  if (found.length === 0) return;
+  const shown = found.slice(0, markersShownMax).map((path) => JSON.stringify(path));
+  const others = found.length > shown.length ? ` and ${found.length - shown.length} more` : '';
+  warn?.(
+    `${directory} starts empty, although it contains ${shown.join(', ')}${others}. If that is the data to serve, ` +
+      `stop now, because a new cluster issues fencing tokens again. Set storage.directory to the folder that had ${identityName}, or restore the backup`,
+  );
 }
 
 /** Removes the identity again unless a member has a folder: a first start that failed leaves nothing behind. */

@@ -15,6 +15,7 @@ import {
   identityName,
   readIdentity,
   requireBlank,
+  warnOfMisplacedData,
 } from './cluster-directory.ts';
 
 export interface Unfounded {
@@ -25,6 +26,7 @@ export interface Unfounded {
 }
 
 export interface MemberDirectory {
+  readonly warn?: (message: string) => void;
   readonly fileSystem: FileSystem;
   /** It has to be locked. */
   readonly directory: string;
@@ -59,7 +61,9 @@ export async function openMemberDirectory(wanted: MemberDirectory): Promise<Clus
   await fileSystem.makeDirectory(directory);
   const saved = await readSealed(fileSystem, path);
   if (saved === undefined) {
-    requireBlank(directory, await fileSystem.list(directory), members);
+    const names = await fileSystem.list(directory);
+    requireBlank(directory, names, members);
+    await warnOfMisplacedData(fileSystem, directory, names, wanted.warn);
     for (const node of here) checkFileName('here', node);
     const blank = { own: new Map(here.map((node) => [node, newDiskId()])), pledge: undefined };
     await writeUnfounded(fileSystem, directory, blank);

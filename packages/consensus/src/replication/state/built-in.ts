@@ -47,6 +47,8 @@ export interface BuiltIn<State = unknown> {
   /** Called before each entry, with the level under which it is applied. */
   followLevel?(level: number): void;
   state(): State;
+  /** Like `snapshot`, but without what a restored cluster discards. The digest has to be the same. */
+  snapshotForBackup?(): AsyncIterable<Uint8Array>;
   /** About how much data was deleted or replaced since the state was created or restored. */
   removedBytes?(): number;
   /** The functions of the app that every replica runs: the methods and timers of actors with a version. */

@@ -443,8 +443,8 @@ export class ReplicatedState extends MachineView {
    * The whole state as bytes, as of this call. They are not tried: see `trials`.
    * @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID when the state cannot be saved; so does reading the bytes
    */
-  snapshot(): StateSnapshot {
-    const body = this.#machine.snapshot(this.#epoch.level);
+  snapshot(isForBackup = false): StateSnapshot {
+    const body = this.#machine.snapshot(this.#epoch.level, isForBackup);
     const chunks = joined(this.#header(body.asBytes), body);
     return { isFixed: body.isFixed, asBytes: body.asBytes, [Symbol.asyncIterator]: () => chunks };
   }

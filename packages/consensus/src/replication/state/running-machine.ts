@@ -360,10 +360,10 @@ export class RunningMachine {
   }
 
   /** @throws CodedError ERR_VALUE_INVALID, ERR_MODULE_INVALID */
-  snapshot(level: number): StateSnapshot {
+  snapshot(level: number, isForBackup = false): StateSnapshot {
     const { refusal } = this;
     if (refusal !== undefined) throw refusal;
-    return takeSnapshotOf(this.#machine, this.#watchChanges(), level, this.#guard);
+    return takeSnapshotOf(this.#machine, this.#watchChanges(), level, this.#guard, isForBackup);
   }
 
   /** Changes to a machine into which a snapshot of `version` can be restored. */

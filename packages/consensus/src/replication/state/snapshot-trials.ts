@@ -24,6 +24,8 @@ export interface TakeOptions {
   readonly comparesResults?: boolean;
   /** Gives a snapshot even after `failure`. It is not trusted. */
   readonly isLastResort?: boolean;
+  /** See `BuiltIn.snapshotForBackup`. */
+  readonly isForBackup?: boolean;
   /** Takes the snapshot, for a caller that has to hold commands or measure time meanwhile. */
   readonly draw?: (snapshot: () => StateSnapshot) => AsyncIterable<Uint8Array>;
 }
@@ -96,7 +98,7 @@ export class SnapshotTrials {
     const state = this.#state;
     let asBytes = false;
     const chunks = draw(() => {
-      const snapshot = state.snapshot();
+      const snapshot = state.snapshot(options.isForBackup);
       asBytes = snapshot.asBytes;
       return snapshot;
     });

@@ -41,11 +41,13 @@ export function takeSnapshotOf(
   isUnchanged: () => boolean,
   level = newestLevel,
   guard = new SnapshotGuard(),
+  isForBackup = false,
 ): StateSnapshot {
+  const reduced = isForBackup ? machine[builtInKey]?.snapshotForBackup : undefined;
   // The search for losses takes a third of a snapshot's time, and the simulation makes it for our own state machines.
   const encode = encoderFor(level, machine[builtInKey]?.skipsTrials !== true);
   const saved = withGuard(builtInKey in machine ? unguarded : guard, () =>
-    called(() => machine.snapshot(), encode),
+    called(() => reduced?.() ?? machine.snapshot(), encode),
   );
   if (saved === undefined) throw notSaved('', 'nothing was returned; return {} for no state');
   if (!isSnapshotBytes(saved)) {

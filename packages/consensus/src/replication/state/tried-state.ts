@@ -15,7 +15,7 @@ export interface TriedState {
   readonly isBlank: boolean;
   readonly isMigrating: boolean;
   apply(entry: Entry, isOver: (() => boolean) | undefined): Applied | undefined;
-  snapshot(): StateSnapshot;
+  snapshot(isForBackup?: boolean): StateSnapshot;
   restore(chunks: AsyncIterable<Uint8Array>): Promise<void>;
   blankCopy(version: number): TriedState;
 }

@@ -2,6 +2,7 @@
 import { type Clock, CodedError } from '@quorate/core';
 import type { NextEpoch } from '../../format/epoch.ts';
 import type { CatalogEntry } from '../../format/group-catalog.ts';
+import { missingMachineAdvice } from '../../format/names.ts';
 import { type Keys, keysOf } from '../../platform/stores/keys.ts';
 import type { StoreRequests } from '../../platform/stores/store.ts';
 import type { LogIndex } from '../../protocols/protocol.ts';
@@ -50,7 +51,11 @@ export async function* replayGroups(parts: ReplayParts): AsyncGenerator<Replayed
   for (const entry of entries) {
     const machine = await parts.loadMachine(entry?.key);
     if (entry !== undefined && machine === undefined) {
-      const line = `group ${entry.name} needs the state machine ${entry.key}: add it to stateMachines, or import the library that registers it`;
+      const advice = missingMachineAdvice(
+        [entry.key],
+        'add it to stateMachines, or import the library that registers it',
+      );
+      const line = `group ${entry.name} needs the state machine ${entry.key}: ${advice}`;
       throw new CodedError('ERR_MODULE_INVALID', line, { group: entry.name, key: entry.key });
     }
     const keys = keysOf(parts.prefix, entry?.number);
@@ -65,7 +70,7 @@ export async function* replayGroups(parts: ReplayParts): AsyncGenerator<Replayed
       position: state.position,
       epoch: state.epoch,
       foundingVersion: firstVersion,
-      snapshot: state.trials.take({ clock }),
+      snapshot: state.trials.take({ clock, isForBackup: true }),
     };
   }
 }

@@ -68,9 +68,10 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
     return platform.lockDirectory(directory, { takeOverLock });
   });
   try {
+    const warnings = lock.warning === undefined ? [] : [lock.warning];
     const { identity, isNew } =
       network === undefined
-        ? await openClusterDirectory(fileSystem, directory, wanted)
+        ? await openClusterDirectory(fileSystem, directory, wanted, (line) => warnings.push(line))
         : {
             identity: await untilAborted(options.signal, app.stopped, (stopped) =>
               foundOrJoin({
@@ -88,7 +89,6 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
       identity.acceptQuorum !== wanted.acceptQuorum ||
       !isOn(identity, wanted.members) ||
       identity.groups !== wanted.groups;
-    const warnings = lock.warning === undefined ? [] : [lock.warning];
     const advice =
       identity.algorithm === wanted.algorithm ? '' : `. ${swapAdvice(identity.algorithm, wanted.algorithm)}`;
     if (isDifferent)

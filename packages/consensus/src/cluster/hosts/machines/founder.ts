@@ -64,8 +64,15 @@ const callMs = 2_000;
  *   ERR_LISTEN_FAILED; the errors of the disk
  */
 export async function foundOrJoin(parts: FounderParts): Promise<ClusterIdentity> {
-  const { fileSystem, directory, network, terms, newDiskId } = parts;
-  const found = await openMemberDirectory({ fileSystem, directory, here: network.here, ...terms, newDiskId });
+  const { fileSystem, directory, network, terms, newDiskId, warn } = parts;
+  const found = await openMemberDirectory({
+    fileSystem,
+    directory,
+    here: network.here,
+    ...terms,
+    newDiskId,
+    warn,
+  });
   // A process that was killed may have replaced the file without syncing it, and a pledge must never be taken back.
   await fileSystem.syncDirectory(directory);
   return 'clusterId' in found ? found : new Founder(parts, found).run();

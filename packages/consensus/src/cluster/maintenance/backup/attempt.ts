@@ -9,6 +9,7 @@ import {
   encodeBackupRequest,
   type Part,
   partSchema,
+  type StreamName,
 } from '../../../format/backup-message.ts';
 
 export interface AttemptParts {
@@ -32,6 +33,8 @@ export class Attempt {
   #renewal: Timer | undefined;
   /** The nodes that have kept the files of their service actors since `begin`. */
   readonly present = new Set<NodeId>();
+  /** Those of them that have the stream `offers`, which releases up to 0.4.0 lack. */
+  readonly offering = new Set<NodeId>();
 
   constructor(parts: AttemptParts, operation: AdminOperation) {
     this.#parts = parts;
@@ -42,7 +45,11 @@ export class Attempt {
   async begin(nodes: readonly NodeId[]): Promise<void> {
     this.#asked.push(...nodes);
     this.#renewSoon();
-    const begin = (node: NodeId) => this.ask(node, ['begin'], beginMsMax).then(() => this.present.add(node));
+    const begin = (node: NodeId) =>
+      this.ask(node, ['begin'], beginMsMax).then((hasOffers) => {
+        this.present.add(node);
+        if (hasOffers === true) this.offering.add(node);
+      });
     await Promise.allSettled(nodes.map(begin));
     this.#operation.check();
   }
@@ -66,11 +73,13 @@ export class Attempt {
     }
   }
 
-  async *parts(node: NodeId, stream: number | 'files'): AsyncGenerator<Part> {
-    for (let number = 0; ; number++) {
-      const part = partSchema(await this.ask(node, ['read', stream, number], slowAnswerMsMax), 'part');
+  /** Passing `true` to `next` declines the file that was just offered. */
+  async *parts(node: NodeId, stream: StreamName): AsyncGenerator<Part> {
+    for (let number = 0, skips = false; ; number++) {
+      const request: BackupRequest = skips ? ['skip', number] : ['read', stream, number];
+      const part = partSchema(await this.ask(node, request, slowAnswerMsMax), 'part');
       if (part === undefined) return;
-      yield part;
+      skips = (yield part) === true;
     }
   }
 

@@ -12,14 +12,14 @@ import {
   syncParents,
   writeChunks,
 } from '../../app/content.ts';
-import { contentsName, dataName } from '../../membership/cluster-directory.ts';
-import { contentLines, type Manifest, manifestName, sealOf } from './manifest.ts';
+import { contentsName, dataName, manifestName } from '../../membership/cluster-directory.ts';
+import { contentLines, type Manifest, sealOf } from './manifest.ts';
 
 export class BackupFolder {
   readonly #fileSystem: FileSystem;
   readonly #folder: string;
   readonly #contents: File;
-  readonly #stored = new Set<string>();
+  readonly #stored = new Map<string, Content>();
   #temporaries = 0;
 
   /** Of two that claim one folder concurrently, one is rejected. @throws CodedError ERR_FOREIGN_DATA if it holds something */
@@ -57,12 +57,16 @@ export class BackupFolder {
       if (this.#stored.has(content.sha256)) return content;
       await file.datasync();
       await this.#fileSystem.rename(temporary, pathOf(this.#folder, content));
-      this.#stored.add(content.sha256);
+      this.#stored.set(content.sha256, content);
       return content;
     } finally {
       await file.close();
       await this.#fileSystem.remove(temporary);
     }
+  }
+
+  find(sha256: string): Content | undefined {
+    return this.#stored.get(sha256);
   }
 
   read(content: Content): AsyncGenerator<Uint8Array> {

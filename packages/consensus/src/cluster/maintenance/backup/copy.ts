@@ -55,11 +55,14 @@ export async function copyFiles(
 ): Promise<{ files: BackupFile[]; missingNodes: NodeId[] }> {
   const files: BackupFile[] = [];
   const missing = new Set(members.filter((node) => !attempt.present.has(node)));
+  /** The transfers in progress, by checksum. If one fails, the next node that has offered the content sends it. */
+  const transfers = new Map<string, Promise<unknown>>();
   const copyFrom = async (node: NodeId): Promise<void> => {
-    const parts = attempt.parts(node, 'files');
-    const next = async (): Promise<Part | undefined> => {
+    const hasOffers = attempt.offering.has(node);
+    const parts = attempt.parts(node, hasOffers ? 'offers' : 'files');
+    const next = async (skips = false): Promise<Part | undefined> => {
       try {
-        return (await parts.next()).value;
+        return (await parts.next(skips)).value;
       } catch (error) {
         missing.add(node);
         throw error;
@@ -73,9 +76,30 @@ export async function copyFiles(
       }
       throw tryAgain(`the transfer of a file from ${node} was interrupted`);
     }
+    const store = async (first: Part): Promise<void> => {
+      files.push({ node, path: first[0], ...(await folder.add(fileFrom(first))) });
+    };
+    /** @returns the next offer */
+    const answer = async ([path, checksum]: Part): Promise<Part | undefined> => {
+      const sha256 = Buffer.from(checksum).toString('hex');
+      while (transfers.has(sha256)) await transfers.get(sha256);
+      const content = folder.find(sha256);
+      if (content !== undefined) {
+        files.push({ node, path, ...content });
+        return next(true);
+      }
+      const first = next();
+      // If the file was removed after its offer, the next offer follows at once.
+      const isStored = first.then((part) => part?.[0] === path && store(part).then(() => true));
+      transfers.set(
+        sha256,
+        Promise.allSettled([isStored]).then(() => transfers.delete(sha256)),
+      );
+      return (await isStored) ? next() : first;
+    };
     try {
-      for (let first = await next(); first !== undefined; first = await next())
-        files.push({ node, path: first[0], ...(await folder.add(fileFrom(first))) });
+      for (let part = await next(); part !== undefined; )
+        part = await (hasOffers ? answer(part) : store(part).then(() => next()));
     } catch (error) {
       if (!missing.has(node)) throw error;
     }

@@ -108,11 +108,10 @@ async function namedGroups(
       throw tryAgain('the named groups could not be listed in time');
     });
   } catch (error) {
-    const names = hasCode(error, 'ERR_MODULE_INVALID') ? (error as CodedError).details['names'] : undefined;
-    if (!Array.isArray(names)) throw error;
-    const line =
-      `a backup needs every group, and this process has no state machine for ${names.join(', ')}: ` +
-      'call openGroup first, or add the key to the option stateMachines';
+    if (!hasCode(error, 'ERR_MODULE_INVALID')) throw error;
+    const { names, advice } = (error as CodedError).details;
+    if (!Array.isArray(names) || advice === undefined) throw error;
+    const line = `a backup needs every group, and this process has no state machine for ${names.join(', ')}: ${advice}`;
     throw new CodedError('ERR_MODULE_INVALID', line, { names });
   }
 }

@@ -10,9 +10,8 @@ import { checkNodes } from '../../../format/names.ts';
 import { groupsMax } from '../../../format/tuning.ts';
 import type { LogIndex } from '../../../protocols/protocol.ts';
 import { backupDamaged, type Content, checkedChunks } from '../../app/content.ts';
-import { checkFolderNames, contentsName } from '../../membership/cluster-directory.ts';
+import { checkFolderNames, contentsName, manifestName } from '../../membership/cluster-directory.ts';
 
-export const manifestName = 'backup.json';
 /** Format 1 differs only in having no memories. */
 const format = 2;
 /** The latest time that a `Date` holds. */

@@ -7,11 +7,12 @@ import { namesIn, verifyContent } from '../../app/content.ts';
 import {
   contentsName,
   identityName,
+  manifestName,
   ownNodesOf,
   readIdentity,
   restoringName,
 } from '../../membership/cluster-directory.ts';
-import { contentsOf, manifestName, readManifest, summaryOf } from '../backup/manifest.ts';
+import { contentsOf, readManifest, summaryOf } from '../backup/manifest.ts';
 import { checkPath } from '../backup/options.ts';
 import { inspectNode, type NodeFindings } from './inspect-node.ts';
 import type { DirectoryReport } from './report.ts';

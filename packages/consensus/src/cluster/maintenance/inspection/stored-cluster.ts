@@ -1,6 +1,7 @@
 /** Reads the named groups of a backup or of a stopped directory, without the app's modules and without changing a byte. */
 import { CodedError, type NodeId } from '@quorate/core';
 import { type FileSystem, inspectLock, inspectLog, nodeFileSystem } from '@quorate/storage';
+import { unknownHolderError } from '@quorate/storage/internal';
 import { firstEpochRecord } from '../../../format/epoch.ts';
 import { withSurvivingState } from '../../../node/survivor.ts';
 import { type Platform, realPlatform } from '../../../platform/platform.ts';
@@ -9,8 +10,8 @@ import { PageFolder } from '../../../replication/state/pages/page-folder.ts';
 import { ReplicatedState } from '../../../replication/state/replicated-state.ts';
 import type { StateMachineDefinition } from '../../../replication/state-machine.ts';
 import { checkedChunks, pathOf } from '../../app/content.ts';
-import { type ClusterIdentity, identityName } from '../../membership/cluster-directory.ts';
-import { manifestName, readManifest } from '../backup/manifest.ts';
+import { type ClusterIdentity, identityName, manifestName } from '../../membership/cluster-directory.ts';
+import { readManifest } from '../backup/manifest.ts';
 import { withoutHeader } from '../backup/needed-files.ts';
 import { inspectDirectoryOn } from './inspect-directory.ts';
 import type { GroupReport, NodeReport } from './report.ts';
@@ -35,10 +36,12 @@ export interface StoredCluster {
   placesOf(path: string): readonly string[];
 }
 
-/** Whether a process may be running the nodes in this directory. */
+/** Whether a process runs the nodes in this directory. @throws CodedError ERR_DIRECTORY_IN_USE if that cannot be known */
 export async function isDirectoryInUse(directory: string): Promise<boolean> {
   const lock = await inspectLock(nodeFileSystem(), directory).catch(() => undefined);
-  return lock !== undefined && lock.isRunning !== false;
+  if (lock === undefined) return false;
+  if (lock.isRunning === undefined) throw unknownHolderError(directory, lock);
+  return lock.isRunning;
 }
 
 /** @throws CodedError ERR_NOT_FOUND; ERR_LOG_CORRUPT */

@@ -527,15 +527,14 @@ export class SnapshotKeeper {
 
   /** The current state, as bytes. */
   #draw(take: () => StateSnapshot): AsyncIterable<Uint8Array> {
-    const { clock, standstillMsMax, waitMsMax, replica, warn } = this.#options;
+    const { clock, standstillMsMax, waitMsMax, replica, state, warn } = this.#options;
+    // Only the built-in state machines skip trials, and an app cannot change how they are saved.
+    const advice = state.skipsTrials ? '' : '; use a SnapshotMap to avoid this';
     const beganMs = clock.nowMs();
     const chunks = take();
     const tookMs = Math.round(clock.nowMs() - beganMs);
     if (tookMs > standstillMsMax)
-      warn(
-        `saving the state in one piece blocked this node for ${tookMs} ms; use a SnapshotMap to avoid this`,
-        undefined,
-      );
+      warn(`saving the state in one piece blocked this node for ${tookMs} ms${advice}`, undefined);
     if (chunks.isFixed) return chunks;
     const ahead = new SnapshotAhead(chunks, clock, waitMsMax);
     replica.applyQueue.holdUntil(ahead.drawn);
@@ -546,10 +545,7 @@ export class SnapshotKeeper {
         pace === 'in time'
           ? ''
           : ' and have resumed: if one is applied before the last part, the snapshot is discarded';
-      warn(
-        `commands waited ${waitedMs} ms for all parts of snapshot()${rest}; use a SnapshotMap to avoid this`,
-        undefined,
-      );
+      warn(`commands waited ${waitedMs} ms for all parts of snapshot()${rest}${advice}`, undefined);
     });
     return ahead;
   }
