@@ -7,7 +7,8 @@ import { CodedError } from '@quorate/core';
  * @throws CodedError ERR_ABORTED at any other answer, at the end of the input, at Ctrl-C, or when the signal aborts
  */
 export async function requireYes(action: string, signal: AbortSignal): Promise<void> {
-  const terminal = createInterface({ input: process.stdin, output: process.stderr, signal });
+  // In raw mode, Ctrl-C would be a mere key, and the shell that runs this command would get no signal.
+  const terminal = createInterface({ input: process.stdin, output: process.stderr, terminal: false, signal });
   const answer = await new Promise<string>((answered) => {
     terminal.once('close', () => answered(''));
     terminal.question(`Type "yes" to ${action}: `, answered);

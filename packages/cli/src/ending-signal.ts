@@ -1,6 +1,6 @@
 /** Turns the signals that ask a process to end into an `AbortSignal`, for the commands that have to clean up. */
 import { constants } from 'node:os';
-import { exitNow } from './standard-streams.ts';
+import { isExitBlocked } from './standard-streams.ts';
 
 /**
  * Windows has no SIGTERM. It sends SIGINT for Ctrl-C, SIGBREAK for Ctrl-Break, and SIGHUP some seconds before it ends the
@@ -14,6 +14,7 @@ const sameSignalMs = 1_000;
 
 const ending = new AbortController();
 let isListening = false;
+let isInterrupted = false;
 let firstAtMs: number | undefined;
 
 /** From the first call on, only a second signal ends the process. The reason of the abort is the signal's name. */
@@ -25,8 +26,37 @@ export function endingSignal(): AbortSignal {
 
 export function beginEnding(name: NodeJS.Signals): void {
   firstAtMs ??= performance.now();
-  if (performance.now() - firstAtMs > sameSignalMs) exitNow(128 + constants.signals[name]);
+  if (performance.now() - firstAtMs > sameSignalMs) {
+    noteCutShort(name);
+    exitNow(128 + constants.signals[name]);
+  }
   ending.abort(name);
+}
+
+/**
+ * The command has not completed. If SIGINT is the reason, the process will die of that signal when it exits, because
+ * a shell continues its script after a child that has merely failed.
+ */
+export function noteCutShort(signal: unknown = ending.signal.reason): void {
+  if (signal !== 'SIGINT' || isInterrupted) return;
+  isInterrupted = true;
+  process.once('exit', raiseInterrupt);
+}
+
+function raiseInterrupt(): void {
+  process.exitCode = 128 + constants.signals.SIGINT;
+  // Windows would report the exit code 1, and process 1 ignores a signal that it does not handle.
+  if (process.platform === 'win32' || process.pid === 1) return;
+  process.removeAllListeners('SIGINT').kill(process.pid, 'SIGINT');
+}
+
+/** Ends the process and drops what has not been written. */
+export function exitNow(code: number): never {
+  if (isExitBlocked()) {
+    if (isInterrupted) raiseInterrupt();
+    process.kill(process.pid, 'SIGKILL');
+  }
+  process.exit(code);
 }
 
 /** Until the result is disposed of, the ending signals and the `others` go only to `handle`. */

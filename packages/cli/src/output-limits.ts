@@ -1,8 +1,8 @@
 /** How long a command waits for the reader of its output, and what happens if the output cannot be written. */
 import { CodedError } from '@quorate/core';
-import { endingSignal } from './ending-signal.ts';
+import { endingSignal, exitNow, noteCutShort } from './ending-signal.ts';
 import { errorText } from './output.ts';
-import { exitNow, hasUnwritten, stderr, stdout } from './standard-streams.ts';
+import { hasUnwritten, stderr, stdout } from './standard-streams.ts';
 
 /** After a signal or the deadline, a reader still gets this long to take what is pending. */
 const patienceMs = 1_000;
@@ -52,6 +52,7 @@ export function exitDespiteOutput(): void {
   setInterval(() => {
     const isStalled = [stdout, stderr].some(hasUnwritten);
     if (!isStalled || !(isLog || signal.aborted || performance.now() >= deadlineMs)) return;
+    if (!isLog) noteCutShort();
     exitNow(Number(process.exitCode ?? 0) || (isLog ? 0 : 1));
   }, patienceMs).unref();
 }

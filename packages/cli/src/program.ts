@@ -24,6 +24,7 @@ import { addFiles } from './data/files.ts';
 import { addJobs } from './data/jobs.ts';
 import { addKeys } from './data/keys.ts';
 import { addLocks } from './data/locks.ts';
+import { noteCutShort } from './ending-signal.ts';
 import { columns } from './layout.ts';
 import { errorText } from './output.ts';
 import { exitDespiteOutput, handleOutputErrors } from './output-limits.ts';
@@ -67,6 +68,7 @@ export async function runProgram(): Promise<void> {
   try {
     await newProgram().parseAsync();
   } catch (error) {
+    noteCutShort();
     if (error instanceof CommanderError) {
       if (error.exitCode !== 0) process.exitCode = 2;
     } else if (error instanceof CodedError) {
@@ -95,7 +97,8 @@ function newProgram(): Command {
     text
       .trim()
       .replace(/^error: /, '')
-      .replaceAll('\n', ' ');
+      .replaceAll('\n', ' ')
+      .replace(/^unknown option .*/, '$&. If it is an argument, put -- before the arguments');
   const program = new Command('quorate')
     .description(description)
     .version(release)
@@ -107,5 +110,7 @@ function newProgram(): Command {
     program.commandsGroup(heading);
     for (const add of commands) add(program);
   }
+  // Otherwise --version would take the place of any command. It is set last, so that the commands do not inherit it.
+  program.enablePositionalOptions();
   return program.commandsGroup('Help:').helpCommand('help [command]', 'Show the options of a command.');
 }

@@ -15,14 +15,28 @@ export function reportLines(report: DirectoryReport): string[] {
   if (report.kind !== 'cluster' && report.kind !== 'backup')
     return wrapped(`${report.path} ${nothing[report.kind]}`);
   const { path, problems, notes } = report;
+  const unchecked = uncheckedIn(report);
   const relative = (line: string): string => line.replaceAll(`${path}/`, '');
   return [
     ...(report.kind === 'cluster' ? clusterLines(report) : backupLines(report)),
     '',
     ...notes.flatMap((note) => field('Note', relative(note))),
     ...problems.flatMap((problem) => field('Problem', relative(problem))),
-    problems.length === 0 ? 'No damage found.' : `${counted(problems.length, 'problem')} found.`,
+    problems.length > 0
+      ? `${counted(problems.length, 'problem')} found.`
+      : `No damage found${unchecked === undefined ? '' : ' in the logs and snapshots'}.`,
+    ...(unchecked === undefined ? [] : wrapped(unchecked)),
   ];
+}
+
+/** Says what the verdict does not cover. The group of `Files` counts too, because all its blocks may be gone. */
+export function uncheckedIn(report: DirectoryReport): string | undefined {
+  if (report.kind !== 'cluster') return undefined;
+  if (report.nodes.some(({ groups }) => groups.some(({ name }) => name === 'quorate-files')))
+    return 'The blocks of files and other data of service actors were not checked. To verify the blocks, run "quorate files check" on the running cluster.';
+  return report.nodes.some(({ services }) => services.some(({ files }) => files > 0))
+    ? 'The data of service actors was not checked.'
+    : undefined;
 }
 
 function clusterLines({ path, identity, lock, nodes }: ClusterReport): string[] {

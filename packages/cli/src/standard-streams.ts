@@ -42,9 +42,7 @@ export function hasUnwritten(stream: Writable): boolean {
   return stream.writableLength > 0 && stream.errored === null;
 }
 
-/** Ends the process and drops what has not been written. */
-export function exitNow(code: number): never {
-  // An exit waits for the thread pool, where a write cannot be cancelled.
-  if (inThreadPool.some(hasUnwritten)) process.kill(process.pid, 'SIGKILL');
-  process.exit(code);
+/** An exit waits for the thread pool, where a write cannot be cancelled. */
+export function isExitBlocked(): boolean {
+  return inThreadPool.some(hasUnwritten);
 }

@@ -4,16 +4,17 @@ import type { StoreOptions } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
 import type { Command } from 'commander';
 import { errorText, type OutputFlags, print } from '../output.ts';
-import { reportLines } from '../report-lines.ts';
+import { reportLines, uncheckedIn } from '../report-lines.ts';
 import { type StoredFlags, storedCommand, targetOf } from './stored-target.ts';
 
 const help = `
 Reads all logs and snapshots, or a whole backup, and verifies their checksums.
 The command takes no lock and changes nothing, so you can run it while the
-cluster is running.
+cluster is running. In a data directory it does not read the blocks of files,
+which "quorate files check" verifies.
 
 Exit code:
-  0  the data is intact
+  0  the data that was read is intact
   1  data is damaged, missing or incomplete
   2  the directory contains no Quorate data, or the usage is invalid
 
@@ -35,7 +36,7 @@ async function inspect(directory: string | undefined, flags: StoredFlags): Promi
   try {
     if ('store' in target) return await inspectStore(target.store, flags);
     const report = await inspectDirectory(target.directory);
-    print(flags, report, reportLines(report));
+    print(flags, { ...report, unchecked: uncheckedIn(report) }, reportLines(report));
     if (report.kind !== 'cluster' && report.kind !== 'backup') process.exitCode = 2;
     else if (report.problems.length > 0) process.exitCode = 1;
   } catch (error) {

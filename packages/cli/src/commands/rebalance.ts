@@ -1,6 +1,7 @@
 /** `quorate rebalance`: spreads the shards of the key-value store evenly over the members. */
 import { CodedError } from '@quorate/core';
 import type { Command } from 'commander';
+import { hasKeyStore } from '../data/data-command.ts';
 import { counted, field } from '../layout.ts';
 import { print } from '../output.ts';
 import { ProgressLine } from '../progress.ts';
@@ -22,12 +23,11 @@ export function addRebalance(program: Command): void {
     .action(async (flags: ClientFlags) => {
       const result = await withCluster(flags, async (cluster, limits) => {
         const { Kv } = await import('@quorate/services');
-        const { isLaidOut } = await import('@quorate/services/internal');
         const members = (await cluster.members(limits)).map(({ name }) => name);
         let moved = 0;
         let holders: readonly string[] = [];
         // Opening a store that the app has not opened yet would fix its layout.
-        if (await isLaidOut(cluster, limits)) {
+        if (await hasKeyStore(cluster, limits)) {
           await using kv = await Kv.open(cluster, limits);
           using line = new ProgressLine();
           const onProgress = (progress: { moved: number; total: number }): void => {

@@ -1,6 +1,6 @@
 /** What the commands for keys, locks, files and jobs have in common: where the data is, and how results are printed. */
 
-import type { ActorSource, Cluster, ClusterLogger, ClusterOptions, ConnectOptions } from '@quorate/consensus';
+import type { Cluster, ClusterLogger, ClusterOptions, ConnectOptions } from '@quorate/consensus';
 import { hasCode, onAbort } from '@quorate/core';
 import type { Kv } from '@quorate/services';
 import type { StoredServices } from '@quorate/services/internal';
@@ -26,6 +26,7 @@ export type Need = 'reads' | 'running';
 
 /** How long a directory that is locked has to answer. */
 const sharedMs = 10_000;
+const catalogMs = 30_000;
 
 export function dataCommand(parent: Command, name: string, options?: CommandOptions): Command {
   return clientCommand(parent, name, options, 'the directory of a cluster, or a backup');
@@ -92,14 +93,36 @@ async function targetIn(path: string) {
   return startOptionsOf(file, process.env);
 }
 
-/** A command that only reads must not fix the layout of a store that the app has not opened yet. */
-export async function openKeys(source: ActorSource, limits: Limits): Promise<Kv> {
-  const { Kv } = await import('@quorate/services');
-  const { isLaidOut, StoredServices } = await import('@quorate/services/internal');
-  if (await isLaidOut(source, limits)) return Kv.open(source, limits);
+/**
+ * Whether opening the group would create it in a running cluster. Only a command that adds data may do that, because an
+ * app that lacks the group's module could no longer take a backup.
+ */
+export async function wouldCreate(source: DataSource, group: string, limits: Limits): Promise<boolean> {
+  if ('stored' in source) return false;
+  const { observerOf } = await import('@quorate/consensus/internal');
+  const groups = await observerOf(source).namedGroups({ timeoutMs: catalogMs, ...limits });
+  return !groups.some(({ name }) => name === group);
+}
+
+/** Stands in for the services that the source does not have, and stops with it. */
+export async function emptyServices(source: DataSource): Promise<StoredServices> {
+  const { StoredServices } = await import('@quorate/services/internal');
   const empty = new StoredServices(undefined);
   onAbort(source.stopped, () => empty.stop());
-  return Kv.open(empty, limits);
+  return empty;
+}
+
+/** Whether some client has opened the store of keys and locks, and so has fixed its layout. */
+export async function hasKeyStore(source: DataSource, limits: Limits): Promise<boolean> {
+  const { servicesGroupName } = await import('@quorate/services');
+  const { isLaidOut } = await import('@quorate/services/internal');
+  return !(await wouldCreate(source, servicesGroupName, limits)) && isLaidOut(source, limits);
+}
+
+/** A command that only reads must not fix the layout of a store that the app has not opened yet. */
+export async function openKeys(source: DataSource, limits: Limits): Promise<Kv> {
+  const { Kv } = await import('@quorate/services');
+  return Kv.open((await hasKeyStore(source, limits)) ? source : await emptyServices(source), limits);
 }
 
 /** Writes a line for each item, as {@link writeEach} does. */

@@ -8,19 +8,40 @@ import type { CheckReport, FileInfo, Files } from '@quorate/services';
 import type { StoredServices } from '@quorate/services/internal';
 import type { Command } from 'commander';
 import type { Limits } from '../commands/client-command.ts';
+import { requireYes } from '../confirm.ts';
+import { endingSignal } from '../ending-signal.ts';
 import { bytesText, counted, field, wrapped } from '../layout.ts';
 import { print } from '../output.ts';
 import { writeEach } from '../output-limits.ts';
 import { ProgressLine } from '../progress.ts';
-import { type DataFlags, dataCommand, type Need, printEach, withData } from './data-command.ts';
+import {
+  type DataFlags,
+  dataCommand,
+  emptyServices,
+  type Need,
+  printEach,
+  withData,
+  wouldCreate,
+} from './data-command.ts';
 import { bytesOf } from './input.ts';
 import { recordJson } from './typed-json.ts';
+
+const withoutFiles: CheckReport = {
+  files: 0,
+  blocks: 0,
+  lacking: [],
+  unreachable: [],
+  excess: 0,
+  damaged: 0,
+  copied: 0,
+  removed: 0,
+};
 
 export function addFiles(program: Command): void {
   const files = program.command('files').description('List, read, write, remove and check files.');
   dataCommand(files, 'ls', { isDefault: true })
     .description('List a directory (the default).')
-    .argument('[path]', 'a path in the cluster', '/')
+    .argument('[path]', 'a path in the cluster', withoutTrailingSlash, '/')
     .addHelpText('after', '\nA line has the size in bytes, the time and the path. --json prints JSON Lines.')
     .action(list);
   dataCommand(files, 'get')
@@ -37,20 +58,15 @@ export function addFiles(program: Command): void {
     .description('Remove a file or a directory.')
     .argument('<path>', 'a path in the cluster')
     .option('--recursive', 'remove a directory with all that is in it')
-    .action(async (path: string, flags: DataFlags & { readonly recursive?: boolean }) => {
-      const recursive = flags.recursive === true;
-      await withFiles(flags, 'running', (opened, limits) =>
-        (opened as Files).rm(path, { ...limits, recursive }),
-      );
-      print(flags, { removed: path }, wrapped(`Removed ${path}`));
-    });
+    .option('--all', 'on a terminal: remove / without asking')
+    .action(remove);
   dataCommand(files, 'check')
     .description('Verify every copy of every block, and repair what is missing.')
     .addHelpText('after', '\nExits with 1 if copies are still missing. Needs the full secret.')
     .action(check);
 }
 
-/** `use` gets a `Files` unless it only reads. */
+/** `use` gets a `Files` only in a running cluster in which files have been opened before. */
 function withFiles<Result>(
   flags: DataFlags,
   need: Need,
@@ -58,10 +74,33 @@ function withFiles<Result>(
 ): Promise<Result> {
   return withData(flags, need, async (source, limits) => {
     if ('readFile' in source) return use(source, limits);
-    const { Files } = await import('@quorate/services');
+    const { Files, filesGroupName } = await import('@quorate/services');
+    // On a store, `Files.open` explains why there can be no files.
+    if (!source.isOnStore && (await wouldCreate(source, filesGroupName, limits)))
+      return use(await emptyServices(source), limits);
     await using files = await Files.open(source, limits);
     return await use(files, limits);
   });
+}
+
+/** `ls` prints a directory with a slash at its end. `rm` rejects one, because it may stem from `/tenants/$UNSET`. */
+function withoutTrailingSlash(path: string): string {
+  return path.replace(/(?<=[^/])\/$/, '');
+}
+
+async function remove(
+  path: string,
+  flags: DataFlags & { recursive?: boolean; all?: boolean },
+): Promise<void> {
+  const { recursive = false, all = false } = flags;
+  if (path === '/' && recursive && !all && process.stdin.isTTY && process.stderr.isTTY)
+    await requireYes('remove all files', endingSignal());
+  await withFiles(flags, 'running', async (files, limits) => {
+    if ('rm' in files) await files.rm(path, { ...limits, recursive });
+    // There is nothing to remove, so this only rejects every path but the root.
+    else await files.readdir(path);
+  });
+  print(flags, { removed: path }, wrapped(`Removed ${path}`));
 }
 
 async function list(path: string, flags: DataFlags): Promise<void> {
@@ -120,18 +159,21 @@ async function save(chunks: AsyncIterable<Uint8Array>, file: string, signal: Abo
 
 async function put(file: string, path: string, flags: DataFlags): Promise<void> {
   const total = file === '-' ? undefined : (await stat(file).catch(() => undefined))?.size;
-  const { size, revision } = await withFiles(flags, 'running', async (files, limits) => {
+  const { size, revision } = await withData(flags, 'running', async (source, limits) => {
+    const { Files } = await import('@quorate/services');
+    await using files = await Files.open(source, limits);
     using progress = new ProgressLine({ isForTerminal: true });
     const chunks = observed(bytesOf(file), (count) => progress.show('Bytes written', count, total));
-    return await (files as Files).writeFile(path, chunks, limits);
+    return await files.writeFile(path, chunks, limits);
   });
   print(flags, { path, size, revision }, wrapped(`Wrote ${bytesText(size)} to ${path}`));
 }
 
 async function check(flags: DataFlags): Promise<void> {
   const report = await withFiles(flags, 'running', async (files, limits) => {
+    if (!('check' in files)) return withoutFiles;
     using progress = new ProgressLine({ isForTerminal: true });
-    return await (files as Files).check({
+    return await files.check({
       ...limits,
       onProgress: ({ phase, done, total }) =>
         progress.show(phase === 'verify' ? 'Verified' : 'Repaired', done, total),

@@ -5,7 +5,16 @@ import { type Command, Option } from 'commander';
 import type { Limits } from '../commands/client-command.ts';
 import { field, table, wrapped } from '../layout.ts';
 import { print } from '../output.ts';
-import { type DataFlags, dataCommand, type Need, parseWhole, printEach, withData } from './data-command.ts';
+import {
+  type DataFlags,
+  dataCommand,
+  emptyServices,
+  type Need,
+  parseWhole,
+  printEach,
+  withData,
+  wouldCreate,
+} from './data-command.ts';
 import { recordJson, typedJson } from './typed-json.ts';
 
 interface ListFlags extends DataFlags {
@@ -129,8 +138,11 @@ function withJobs<Result>(
   use: (jobs: Jobs, limits: Limits) => Promise<Result>,
 ): Promise<Result> {
   return withData(flags, need, async (source, limits) => {
-    const { Jobs } = await import('@quorate/services');
-    await using jobs = await Jobs.open(source, { ...limits, work: [] });
+    const { Jobs, servicesGroupName } = await import('@quorate/services');
+    const services = (await wouldCreate(source, servicesGroupName, limits))
+      ? await emptyServices(source)
+      : source;
+    await using jobs = await Jobs.open(services, { ...limits, work: [] });
     return await use(jobs, limits);
   });
 }

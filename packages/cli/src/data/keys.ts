@@ -9,6 +9,7 @@ import { writeEach } from '../output-limits.ts';
 import {
   type DataFlags,
   dataCommand,
+  hasKeyStore,
   openKeys,
   parseWhole,
   printEach,
@@ -147,11 +148,10 @@ function watch(prefix: string | undefined, flags: DataFlags): Promise<void> {
     return change.type === 'put' ? `${line}\t${typedJson(change.value)}` : line;
   };
   return withData(flags, 'running', async (source, limits) => {
-    const { isLaidOut } = await import('@quorate/services/internal');
     // In a store that the app opens only later, every key is new.
     let initial = false;
     const deadlineMs = performance.now() + (limits.timeoutMs ?? Number.POSITIVE_INFINITY);
-    for (; !(await isLaidOut(source, limits)); initial = true) {
+    for (; !(await hasKeyStore(source, limits)); initial = true) {
       if (performance.now() >= deadlineMs)
         throw new CodedError('ERR_ASK_TIMEOUT', 'timed out before any app had opened the store', {});
       await sleep(500);

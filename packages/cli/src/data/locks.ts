@@ -3,7 +3,8 @@ import { printable } from '@quorate/core';
 import type { ListedLock } from '@quorate/services';
 import type { Command } from 'commander';
 import type { RunFlags } from '../lock/launch.ts';
-import { type DataFlags, dataCommand, printEach, withData } from './data-command.ts';
+import { checkOptionsInCommand } from '../lock/misread-options.ts';
+import { type DataFlags, dataCommand, hasKeyStore, printEach, withData } from './data-command.ts';
 import { recordJson } from './typed-json.ts';
 
 const lockHelp = `
@@ -22,6 +23,9 @@ Example:
   quorate lock nightly-report -- node report.js`;
 
 export function addLocks(program: Command): void {
+  program.hook('preSubcommand', (_, command) => {
+    if (command.name() === 'lock') checkOptionsInCommand(command, program.args.slice(1));
+  });
   dataCommand(program, 'lock')
     .description('Run a command while holding a lock.')
     .argument('<name>', 'the lock')
@@ -49,8 +53,7 @@ export function addLocks(program: Command): void {
     .action((prefix: string | undefined, flags: DataFlags) =>
       withData(flags, 'reads', async (source, limits) => {
         const { Locks } = await import('@quorate/services');
-        const { isLaidOut } = await import('@quorate/services/internal');
-        if (!(await isLaidOut(source, limits))) return;
+        if (!(await hasKeyStore(source, limits))) return;
         const locks = await Locks.open(source, limits);
         await printEach(locks.list(prefix ?? '', limits), flags.json === true ? recordJson : lineOf);
       }),

@@ -23,7 +23,14 @@ export type Order =
 export type Report =
   | { readonly type: 'started'; readonly pid: number }
   | { readonly type: 'notice'; readonly message: string }
-  | { readonly type: 'ended'; readonly code: number; readonly isLost: boolean };
+  | ({ readonly type: 'ended'; readonly isLost: boolean } & Exit);
+
+export interface Exit {
+  /** The exit code, as a shell would report it. */
+  readonly code: number;
+  /** The signal of which the command has died. */
+  readonly signal?: NodeJS.Signals;
+}
 
 /** Unlike `performance.now()`, this clock is the same in all processes. On Windows, libuv's `uv_hrtime` reads `QueryPerformanceCounter`. */
 export function machineTimeMs(): number {

@@ -6,7 +6,7 @@ import { clockRateRatioMax } from '@quorate/consensus';
 import { CodedError, messageOf } from '@quorate/core';
 import type { Lock } from '@quorate/services';
 import { HeldLock } from '@quorate/services/internal';
-import { divertSignals } from '../ending-signal.ts';
+import { divertSignals, noteCutShort } from '../ending-signal.ts';
 import { errorText } from '../output.ts';
 import { noteStderrInherited, stderr } from '../standard-streams.ts';
 import { launchOf, losesTerminal, type RunFlags, warningOf } from './launch.ts';
@@ -42,11 +42,13 @@ export async function runUnder(lock: Lock, command: readonly string[], flags: Ru
     else if (report.type === 'notice') stderr.write(errorText(report.message));
     else outcome = report;
   });
-  using _ = forwardSignals(launch, (name) => order({ type: 'signal', name }));
+  const received = new Set<NodeJS.Signals>();
+  using _ = forwardSignals(launch, received, (name) => order({ type: 'signal', name }));
   tellLease();
   order({ type: 'start', launch });
   const timer = setInterval(tellLease, tellLeaseEveryMs);
   await once(supervisor, 'close').finally(() => clearInterval(timer));
+  if (received.has('SIGINT') && (group === undefined || outcome?.signal === 'SIGINT')) noteCutShort('SIGINT');
   if (outcome === undefined) {
     group?.signal('SIGKILL');
     await group?.ended();
@@ -64,12 +66,17 @@ export async function runUnder(lock: Lock, command: readonly string[], flags: Ru
   });
 }
 
-function forwardSignals({ scope }: Launch, send: (name: NodeJS.Signals) => void): Disposable {
+function forwardSignals(
+  { scope }: Launch,
+  received: Set<NodeJS.Signals>,
+  send: (name: NodeJS.Signals) => void,
+): Disposable {
   const isForeground = scope !== 'session';
   // In the foreground, the command gets the signals of the keyboard from the terminal.
   const direct = isForeground && isatty(0) ? ['SIGINT', 'SIGQUIT', 'SIGBREAK'] : [];
   const ofTerminal = isForeground || process.platform === 'win32' ? [] : (['SIGWINCH', 'SIGTSTP'] as const);
   return divertSignals(['SIGHUP', 'SIGQUIT', ...ofTerminal], function forward(name) {
+    received.add(name);
     if (direct.includes(name)) return;
     if (name !== 'SIGTSTP') return send(name);
     // A group without a terminal ignores SIGTSTP. The call of `kill` returns when this process is continued.

@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { ProcessGroup } from './process-group.ts';
-import { graceMs, type Launch, machineTimeMs, type Order, type Report } from './protocol.ts';
+import { type Exit, graceMs, type Launch, machineTimeMs, type Order, type Report } from './protocol.ts';
 import { batchArguments, systemProgram } from './windows-command.ts';
 
 const noticeAfterMs = 1_000;
@@ -23,9 +23,9 @@ process.on('disconnect', endCommand);
 process.on('message', async (order: Order) => {
   if (order.type === 'lease') return noteLease(order.untilMs - machineTimeMs());
   if (order.type === 'signal') return group?.signal(order.name);
-  const code = isLost || !process.connected ? 1 : await run(order.launch);
+  const exit = isLost || !process.connected ? { code: 1 } : await run(order.launch);
   group = undefined;
-  report({ type: 'ended', code, isLost }, () => process.exit());
+  report({ type: 'ended', ...exit, isLost }, () => process.exit());
 });
 
 function report(message: Report, done = (): void => undefined): void {
@@ -58,8 +58,7 @@ function endCommand(): void {
   noticeIn(graceMs + noticeAfterMs, 'warning: the lock is lost, but the command could not be killed');
 }
 
-/** @returns the exit code, as a shell would report it */
-async function run(launch: Launch): Promise<number> {
+async function run(launch: Launch): Promise<Exit> {
   let exit: [code: number | null, signal: NodeJS.Signals];
   try {
     const child = start(launch);
@@ -74,12 +73,13 @@ async function run(launch: Launch): Promise<number> {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? 'it does not exist' : message;
     report({ type: 'notice', message: `cannot run ${launch.command[0]}: ${reason}` });
-    return code === 'ENOENT' ? 127 : 126;
+    return { code: code === 'ENOENT' ? 127 : 126 };
   }
   group?.noteExit();
   noticeIn(noticeAfterMs, 'the command has exited; waiting for the processes that it started');
   await group?.ended();
-  return exit[0] ?? 128 + constants.signals[exit[1]];
+  const [code, signal] = exit;
+  return code === null ? { code: 128 + constants.signals[signal], signal } : { code };
 }
 
 function start({ command, env: inherited, scope, marker }: Launch): ChildProcess {

@@ -9,7 +9,7 @@ import { runImport } from './import.ts';
 import { runSql } from './run.ts';
 
 const runHelp = `
-The database is created if it does not exist. The word "run" may be left out.
+The first write creates the database. The word "run" may be left out.
 A script is atomic: if a statement fails, nothing changes.
 --work and --memory are limits.work and limits.memoryMiB of a statement that
 writes. Each billion delays this database for about a quarter of a second, and

@@ -1,8 +1,8 @@
 /** `quorate sql run`: runs a statement or a script, and prints the results. */
 import type { SqlParameters, SqlResult, SqlValue } from '@quorate/consensus/sql';
 import { CodedError, optionInvalid, printable } from '@quorate/core';
-import { type ClientFlags, limitsOf } from '../commands/client-command.ts';
-import { printEach, withData } from '../data/data-command.ts';
+import { type ClientFlags, limitsOf, quietly } from '../commands/client-command.ts';
+import { printEach, withData, wouldCreate } from '../data/data-command.ts';
 import { parseValue, typedJson } from '../data/typed-json.ts';
 import { counted } from '../layout.ts';
 import { writeEach } from '../output-limits.ts';
@@ -16,8 +16,9 @@ export async function runSql(
   words: string[],
   flags: ClientFlags & { readonly typed?: true; readonly work?: number; readonly memory?: number },
 ) {
+  const { Cluster } = await import('@quorate/consensus');
   const { Database } = await import('@quorate/consensus/sql');
-  const { executeInPieces, hasUnfinishedImport, isNamed, statementsIn } = await import(
+  const { executeInPieces, hasUnfinishedImport, isNamed, mayBeQuery, statementsIn } = await import(
     '@quorate/consensus/sql/internal'
   );
   const list = flags.typed ? words.map((word) => parseValue(word, ': put a string in double quotes')) : words;
@@ -25,12 +26,17 @@ export async function runSql(
   const source = given ?? (process.stdin.isTTY ? '' : '-');
   const isInput = namesInput(source);
   const text = isInput ? await readScript(source) : source;
-  const [first, second] = statementsIn(text);
+  const statements = statementsIn(text);
+  const [first, second] = statements;
+  const onlyReads = statements.every((statement) => mayBeQuery(statement.text));
   if (first === undefined) throw optionInvalid('sql', text, 'at least one statement');
   if (second !== undefined && words.length > 0)
     throw optionInvalid('values', words, 'none, in a script of several statements');
   const explain = (error: unknown): never => {
-    if (!isInput || !(error instanceof CodedError)) throw error;
+    if (!(error instanceof CodedError)) throw error;
+    if (onlyReads && second !== undefined && error.code === 'ERR_NOT_ALLOWED')
+      error.message += '. A script always runs as a write: give each query a command of its own';
+    if (!isInput) throw error;
     if (second === undefined && error.code === 'ERR_COMMAND_FAILED')
       error.message = `line ${first.line}: ${error.message}`;
     if (first.text === 'PRAGMA foreign_keys=OFF;') error.message += `. ${importAdvice}`;
@@ -39,7 +45,13 @@ export async function runSql(
   const limits = limitsOf(flags);
   const { work = 1, memory: memoryMiB = 128 } = flags;
   const raised = (flags.work ?? flags.memory) === undefined ? {} : { limits: { work, memoryMiB } };
-  await withData(flags, 'running', async (cluster) => {
+  await withData(flags, 'running', async (target) => {
+    // A query must not create its database, so an empty one in memory answers it.
+    await using standIn =
+      onlyReads && (await wouldCreate(target, name, limits()))
+        ? await Cluster.start({ nodes: 1, storage: 'memory', ...quietly })
+        : undefined;
+    const cluster = standIn ?? target;
     const database = await Database.open(cluster, name, limits());
     const note = (what: string) => process.stderr.write(`The database ${printable(name)} ${what}.\n`);
     if (await hasUnfinishedImport(database, limits()))
@@ -49,7 +61,7 @@ export async function runSql(
     const options = { ...limits(), ...raised };
     if (second !== undefined) {
       const results = await database.exec(text, options).catch(explain);
-      return printEach(
+      return await printEach(
         flags.json ? results.map((result) => typedJson(result)) : linesOfScript(results),
         String,
       );

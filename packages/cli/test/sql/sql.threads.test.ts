@@ -212,6 +212,7 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
 
   test('a statement says that its database is empty, and such a database can be exported', async () => {
     await expect(quorate('shpo', 'select * from users')).rejects.toThrow(/shpo is new or empty/);
+    await quorate('shpo', 'reindex');
     await spawned('export', 'shpo', 'empty.db');
     expect(sqlite3('empty.db', 'pragma integrity_check')).toBe('ok\n');
   });

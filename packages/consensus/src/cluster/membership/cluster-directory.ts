@@ -165,7 +165,7 @@ export async function warnOfMisplacedData(
   const others = found.length > shown.length ? ` and ${found.length - shown.length} more` : '';
   warn?.(
     `${directory} starts empty, although it contains ${shown.join(', ')}${others}. If that is the data to serve, ` +
-      `stop now, because a new cluster issues fencing tokens again. Set storage.directory to the folder that had ${identityName}, or restore the backup`,
+      `stop now, because a new cluster issues fencing tokens again. Set storage.directory to the folder with that ${identityName}, or restore the backup`,
   );
 }
 
