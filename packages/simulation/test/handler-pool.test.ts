@@ -11,17 +11,23 @@ import {
 import { World } from '../src/world/world.ts';
 
 /** No handler of this pool ever returns. */
-function start({ cores = 8, isInterruptible = true, refusals = 0, waitingShare = 0 }) {
+function start({ cores = 8, isInterruptible = true, refusals = 0, computeMs = 0, waitMs = 0 }) {
   const world = new World({ seed: 1 });
   const { clock } = world.machine('a').spawn({});
   const pool = new HandlerPool({ clock, log: silentLog }, ({ received }) => {
     if (refusals-- > 0) throw new Error('EAGAIN');
     const progress = newProgress();
     const wait = (): void => {
-      Atomics.add(progress, progressAt.waitedUs, 5_000 * waitingShare);
-      clock.after(5, wait);
+      Atomics.add(progress, progressAt.ownUs, 1_000 * computeMs);
+      Atomics.add(progress, progressAt.waitEdges, 1);
+      clock.after(waitMs, () => {
+        Atomics.add(progress, progressAt.waitEdges, 1);
+        clock.after(computeMs, wait);
+      });
     };
-    wait();
+    // The clock wraps around during the test.
+    Atomics.store(progress, progressAt.ownUs, 2 ** 31 - 500_000);
+    if (waitMs > 0) wait();
     return {
       progress,
       cores,
@@ -64,16 +70,21 @@ test.for([
 );
 
 test.for([
-  [0.75, 4_000],
-  [1, 29_000],
-])('a handler that waits for answers for %d of its time is interrupted after %i ms', async ([share, ms]) => {
-  const { world, events, run } = start({ waitingShare: share as number });
-  run();
-  await world.runFor(ms as number);
-  expect(events).toEqual(['slow']);
-  await world.runFor(2_000);
-  expect(events).toEqual(['slow', 'interrupted']);
-});
+  [2, 6, 4_000],
+  [45, 135, 4_000],
+  [1, 40, 29_000],
+  [1, 5_000, 29_000],
+] as const)(
+  'a handler that computes for %i ms between waits of %i ms is interrupted after %i ms',
+  async ([computeMs, waitMs, ms]) => {
+    const { world, events, run } = start({ computeMs, waitMs });
+    run();
+    await world.runFor(ms);
+    expect(events).toEqual(['slow']);
+    await world.runFor(2_000);
+    expect(events).toEqual(['slow', 'interrupted']);
+  },
+);
 
 test('a request fails while no thread can start, and a later one runs', async () => {
   const { world, events, run } = start({ refusals: 1 });

@@ -2,6 +2,7 @@
 /** Handlers in real threads that read collections from a real disk. */
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '@quorate/consensus';
 import { readStoredCluster } from '@quorate/consensus/internal';
 import { DurableActors } from '@quorate/services';
@@ -30,6 +31,33 @@ test('a handler can read 10,000 keys one by one, and one that never stops readin
   expect(await ledgers.at('a', patient).count(10_000)).toBe(9_000);
   await expect(ledgers.at('a', patient).count(Number.POSITIVE_INFINITY)).rejects.toThrow('interrupted');
   expect(await ledgers.at('a', patient).readCarelessly(7)).toBe('row 7');
+});
+
+test('the reads of a handler do not each wait for the other work of its node', async () => {
+  const stall = new URL('./stall.mjs', import.meta.url);
+  await using cluster = await Cluster.start({
+    nodes: 1,
+    stateMachines: { ledger, stall },
+    storage: 'memory',
+    log,
+  });
+  const { fill, count } = (await open(cluster)).at('a', patient);
+  const definition = (await import(stall.href)).default;
+  const stalls = await DurableActors.open<unknown, { hold(actor: never, ms: number): void }>(
+    cluster,
+    'stall',
+    definition,
+    patient,
+  );
+  await fill(1_000, 'row');
+  let [holds, isOver] = [0, false];
+  const holding = [0, 1, 2].map(async (at) => {
+    // The pauses keep the calls in separate batches, so that the node always has one to apply.
+    for (; !isOver; holds++) await sleep(3 * at).then(() => stalls.at('a', patient).hold(10));
+  });
+  expect(await count(1_000).finally(() => (isOver = true))).toBe(1_000);
+  await Promise.all(holding);
+  expect(holds).toBeLessThan(500);
 });
 
 const filesIn = (directory: string): string[] =>

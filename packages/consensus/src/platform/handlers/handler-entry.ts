@@ -4,6 +4,7 @@ import { loadModule, outliveUnhandledRejections, systemClock } from '@quorate/co
 import {
   type FromHandlerThread,
   markProgress,
+  progressAt,
   serveHandlers,
   type ToHandlerThread,
 } from './handler-thread.ts';
@@ -11,7 +12,11 @@ import { sourceHashOf } from './source-hash.ts';
 
 const { port, answers } = workerData as Record<'port' | 'answers', MessagePort>;
 const progress: Int32Array = workerData.progress;
-const post = (message: FromHandlerThread): void => port.postMessage(message);
+const post = (message: FromHandlerThread): void => {
+  port.postMessage(message);
+  Atomics.add(progress, progressAt.posts, 1);
+  Atomics.notify(progress, progressAt.posts);
+};
 const receive = serveHandlers({
   nowMs: systemClock.nowMs,
   mark: (task, handler) => markProgress(progress, task, handler),

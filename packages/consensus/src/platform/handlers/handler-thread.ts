@@ -38,8 +38,19 @@ export type FromHandlerThread =
   | readonly ['question', question: unknown]
   | readonly ['uncaught', error: string];
 
-/** `waitedUs` adds up the time spent in `ask`, and wraps around. */
-export const progressAt = { marks: 0, task: 1, handler: 2, waitedUs: 3, isAnswered: 4 } as const;
+/** The places in `HandlerThread.progress`. The counters wrap around. */
+export const progressAt = {
+  marks: 0,
+  task: 1,
+  handler: 2,
+  /** Counts the beginnings and ends of waits in `ask`, so it is odd during one. */
+  waitEdges: 3,
+  /** The thread's clock minus all of its waits, as of the latest wait. */
+  ownUs: 4,
+  isAnswered: 5,
+  /** Counts the messages of a real thread, so that its node can block until the next one. */
+  posts: 6,
+} as const;
 
 export interface HandlerThread {
   /** Shared memory with the number of marks so far, and the latest one. */
@@ -104,13 +115,22 @@ export function serveHandlers({
   post,
 }: ServingParts): (message: ToHandlerThread) => void {
   const servers: HandlerServer[] = [];
+  let waitedMs = 0;
   const ask = (question: unknown): unknown => {
-    const { isAnswered, waitedUs } = progressAt;
-    Atomics.store(progress, isAnswered, 0);
-    post(['question', question]);
+    const { isAnswered, ownUs, waitEdges } = progressAt;
+    // Posting is part of the wait, because the node that it wakes may take this thread's core.
     const fromMs = nowMs();
-    while (Atomics.load(progress, isAnswered) === 0) Atomics.wait(progress, isAnswered, 0);
-    Atomics.add(progress, waitedUs, 1_000 * (nowMs() - fromMs));
+    Atomics.store(progress, ownUs, 1_000 * (fromMs - waitedMs));
+    Atomics.store(progress, isAnswered, 0);
+    Atomics.add(progress, waitEdges, 1);
+    try {
+      post(['question', question]);
+      while (Atomics.load(progress, isAnswered) === 0) Atomics.wait(progress, isAnswered, 0);
+    } finally {
+      // A handler can survive a stack overflow in `post`, and must not appear to wait from then on.
+      Atomics.add(progress, waitEdges, 1);
+    }
+    waitedMs += nowMs() - fromMs;
     return takeAnswer();
   };
   const link: HandlerLink = { nowMs, mark, ask, send: (piece) => post(['piece', piece]) };

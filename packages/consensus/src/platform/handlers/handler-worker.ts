@@ -1,9 +1,26 @@
 /** Starts a real `HandlerThread`. */
 import { availableParallelism } from 'node:os';
-import { MessageChannel, resourceLimits, SHARE_ENV } from 'node:worker_threads';
+import {
+  MessageChannel,
+  type MessagePort,
+  receiveMessageOnPort,
+  resourceLimits,
+  SHARE_ENV,
+} from 'node:worker_threads';
 import { startThread, systemClock, threadFailureOf } from '@quorate/core';
 import { descriptorShortage, noteShortage, spareDescriptors } from '@quorate/core/internal';
-import { type HandlerThread, type HandlerThreadEvents, markAnswered, newProgress } from './handler-thread.ts';
+import {
+  type FromHandlerThread,
+  type HandlerThread,
+  type HandlerThreadEvents,
+  markAnswered,
+  newProgress,
+  progressAt,
+} from './handler-thread.ts';
+
+const sliceMsMax = 5;
+/** A handler that takes longer to ask again is computing, so the node returns to its other work. */
+const nextQuestionMsMax = 1;
 
 /** In a worker thread `inspector.url()` is undefined, so this reads the flags. */
 const mayBeDebugged =
@@ -29,20 +46,55 @@ export function startHandlerWorker({ received, exited }: HandlerThreadEvents): H
   });
   worker.on('error', (error) => exited(threadFailureOf(error)));
   worker.on('exit', (code) => exited(`it exited with code ${code}`));
-  own.on('message', received);
+  own.on('message', inSlices(own, progress, received));
   return {
     progress,
     isInterruptible: !mayBeDebugged,
     cores: availableParallelism(),
     post: (message) => own.postMessage(message),
-    answer(value) {
-      ownAnswers.postMessage(value);
-      // A port delivers up to 1,000 messages in one turn, so an immediate answer could delay the node's timers.
-      systemClock.defer(() => markAnswered(progress));
-    },
+    answer: (value) => ownAnswers.postMessage(value),
     terminate() {
       own.close();
       void worker.terminate();
     },
   };
+}
+
+/**
+ * Returns a listener that lets the thread continue after each question, and stays for its next ones. Otherwise each read
+ * would wait for a whole turn of the node's event loop. A slice is no longer than the time since the previous one, so
+ * quick work of other groups is hardly delayed.
+ */
+function inSlices(
+  port: MessagePort,
+  progress: Int32Array,
+  received: HandlerThreadEvents['received'],
+): HandlerThreadEvents['received'] {
+  let endedAtMs = 0;
+  return (first) => {
+    if (first[0] !== 'question') return received(first);
+    const beganAtMs = systemClock.nowMs();
+    const untilMs = beganAtMs + Math.min(sliceMsMax, beganAtMs - endedAtMs);
+    for (let message: FromHandlerThread | undefined = first; message; message = nextMessage(port, progress)) {
+      received(message);
+      if (message[0] !== 'question') break;
+      if (systemClock.nowMs() >= untilMs) {
+        // A port delivers up to 1,000 messages in one turn, so an immediate answer could delay the node's timers.
+        systemClock.defer(() => markAnswered(progress));
+        break;
+      }
+      markAnswered(progress);
+    }
+    endedAtMs = systemClock.nowMs();
+  };
+}
+
+function nextMessage(port: MessagePort, progress: Int32Array): FromHandlerThread | undefined {
+  // A message is counted after it was posted, so the count of the previous one can end a wait too.
+  for (;;) {
+    const posts = Atomics.load(progress, progressAt.posts);
+    const next = receiveMessageOnPort(port);
+    if (next !== undefined) return next.message;
+    if (Atomics.wait(progress, progressAt.posts, posts, nextQuestionMsMax) === 'timed-out') return undefined;
+  }
 }

@@ -21,7 +21,8 @@ export class Watchdog {
   readonly #progress: Int32Array;
   readonly #onTick: () => boolean;
   #marks: number | undefined;
-  #waitedUs = 0;
+  #waitEdges = 0;
+  #ownUs = 0;
   #isTicking = false;
 
   /** @param onTick returns whether the thread still has to be watched */
@@ -41,15 +42,23 @@ export class Watchdog {
     const task = Atomics.load(this.#progress, progressAt.task);
     this.handler = Atomics.load(this.#progress, progressAt.handler);
     const marks = Atomics.load(this.#progress, progressAt.marks);
-    const waitedUs = Atomics.load(this.#progress, progressAt.waitedUs);
     const countedMs = Math.min(elapsedMs, tickMsMax);
-    const ownMs = Math.min(Math.max(0, elapsedMs - ((waitedUs - this.#waitedUs) >>> 0) / 1_000), tickMsMax);
+    const ownMs = Math.min(this.#ownPartOf(elapsedMs), tickMsMax);
     this.taskMs = this.#marks !== undefined && task === this.task ? this.taskMs + countedMs : 0;
     this.markMs = marks === this.#marks ? this.markMs + this.share * countedMs : 0;
     this.handlerMs = marks === this.#marks ? this.handlerMs + this.share * ownMs : 0;
-    this.#waitedUs = waitedUs;
     this.task = task;
     this.#marks = marks;
+  }
+
+  /** The thread reports its own time at each wait. If it has not waited since the last tick, all of the time was its own. */
+  #ownPartOf(elapsedMs: number): number {
+    const waitEdges = Atomics.load(this.#progress, progressAt.waitEdges);
+    const hasWaited = waitEdges !== this.#waitEdges || waitEdges % 2 !== 0;
+    const beforeUs = this.#ownUs;
+    this.#waitEdges = waitEdges;
+    this.#ownUs = hasWaited ? Atomics.load(this.#progress, progressAt.ownUs) : beforeUs + 1_000 * elapsedMs;
+    return hasWaited ? Math.max(0, (this.#ownUs - beforeUs) | 0) / 1_000 : elapsedMs;
   }
 
   #tickLater(): void {
