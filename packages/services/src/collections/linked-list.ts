@@ -56,6 +56,14 @@ export class LinkedList<Item> {
     return undefined;
   }
 
+  /** A copy of up to `count` items, the oldest first. */
+  oldest(count: number): Item[] {
+    const items: Item[] = [];
+    for (let link = this.#first; link !== undefined && items.length < count; link = link.next)
+      items.push(link.item as Item);
+    return items;
+  }
+
   /** Takes out the oldest. */
   shift(): Item | undefined {
     const { first } = this;

@@ -229,6 +229,8 @@ test('a call that uses a collection and a follower wait until the last member ha
       message: expect.stringContaining('the call had no effect: collections are available once'),
     });
     const waiting = shelves.at('a', patient).run(script(append));
+    await world.sleep(100);
+    expect(await shelves.at('a').run(script(() => 'passed'))).toBe('passed');
     old.process.kill();
     await startMember(last as Way[number], shelf);
     await waiting;

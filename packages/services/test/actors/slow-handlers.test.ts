@@ -3,6 +3,7 @@
 import type { ClusterOptions } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
+import { firstWindow } from '../../src/actors/call-window.ts';
 import { type Postponement, timersBehind } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
 import { call } from './log.ts';
@@ -17,7 +18,7 @@ const times = <Item>(length: number, make: (at: number) => Item) =>
 
 function define(spend: (ms: number) => void) {
   return defineDurableActor({
-    state: { done: [] as unknown[], ringMs: 0, repeats: false },
+    state: { done: [] as unknown[], count: 0, ringMs: 0, repeats: false },
     timers: {
       ring({ state, nowMs, setTimer }) {
         spend(state.ringMs);
@@ -29,6 +30,10 @@ function define(spend: (ms: number) => void) {
       work({ state }, ms: number, note: unknown = ms) {
         spend(ms);
         return state.done.push(note);
+      },
+      count({ state }, ms: number) {
+        spend(ms);
+        return ++state.count;
       },
       look: ({ state }) => state.done,
       ringIn({ state, nowMs, setTimer }, delayMs: number, ringMs: number, repeats: boolean = false) {
@@ -78,7 +83,8 @@ async function start(world: World, way: Way, more: Pick<ClusterOptions, 'algorit
     return slowestMs;
   };
   const warnings = () => apps.flatMap(({ process }) => process.warnings).join('\n');
-  return { ...app, apps, world, group, runs, at, doneBy, slowestDuring, warnings };
+  const proposals = async () => (await app.cluster.metrics()).commands.total;
+  return { ...app, proposals, apps, world, group, runs, at, doneBy, slowestDuring, warnings };
 }
 
 function play(
@@ -175,6 +181,79 @@ test('a busy actor gets only its share of the time for messages', () =>
 test('a busy actor gets only its share of the time for calls', () =>
   play(oneNode, async ({ at, slowestDuring }) => {
     expect(await slowestDuring(times(200, () => at('busy').work(10)))).toBeLessThan(400);
+  }));
+
+test.for([
+  ['one node', false, oneNode],
+  ['one node', true, oneNode],
+  ['etcd', false, ways.etcd],
+] as const)(
+  'on %s, a burst runs in order and few calls are proposed twice; with keys: %s',
+  ([, hasKeys, way]) =>
+    play(way, async ({ workers, proposals }) => {
+      const before = await proposals();
+      const counts = await times(1_000, (at) =>
+        workers.at('a', { ...patient, idempotencyKey: hasKeys ? `${at}` : undefined }).count(1),
+      );
+      // The first window spans two batches, of which the second overtakes what the first leaves over.
+      const ordered = [...counts.slice(0, firstWindow).sort((a, b) => a - b), ...counts.slice(firstWindow)];
+      expect(ordered).toEqual(await times(1_000, (at) => at + 1));
+      expect((await proposals()) - before).toBeLessThan(1_600);
+    }),
+);
+
+test('calls keep their order behind slow ones, and do not poll', () =>
+  play(oneNode, async ({ world, at, proposals }) => {
+    const before = await proposals();
+    const counts = await times(100, async (number) => {
+      await world.sleep(10 * number);
+      return at('a').count(number % 50 === 0 ? 900 : 0);
+    });
+    expect(counts).toEqual(await times(100, (number) => number + 1));
+    expect((await proposals()) - before).toBeLessThan(250);
+  }));
+
+test('after costly calls, cheap ones soon share large entries again', () =>
+  play(ways.etcd, async ({ world, at }) => {
+    const costly = times(6, () => at('a').count(20));
+    const cheap = times(2_000, () => at('a').count(0));
+    await costly;
+    let writes = 0;
+    world.etcd.listeners.add(() => void writes++);
+    await cheap;
+    expect(writes).toBeLessThan(25);
+  }));
+
+test('calls that expire or are aborted in the queue have no effect', () =>
+  play(oneNode, async ({ workers, at }) => {
+    const aborting = new AbortController();
+    const attempt = (options: object) =>
+      workers
+        .at('a', options)
+        .count(10)
+        .then(
+          () => 'ran',
+          ({ code }) => code,
+        );
+    const burst = times(300, () => attempt({ timeoutMs: 1_000 }));
+    const aborted = attempt({ signal: aborting.signal });
+    aborting.abort();
+    expect(await aborted).toBe('ERR_ABORTED');
+    const outcomes = await burst;
+    expect(new Set(outcomes)).toEqual(new Set(['ran', 'ERR_OVERLOADED']));
+    expect(await at('a').count(0)).toBe(outcomes.indexOf('ERR_OVERLOADED') + 1);
+  }));
+
+test('a stop of the cluster ends the calls in the queue', () =>
+  play(oneNode, async ({ world, cluster, at }) => {
+    const codes = times(300, () =>
+      at('a')
+        .count(900)
+        .catch(({ code }) => code),
+    );
+    await world.sleep(500);
+    await cluster.stop();
+    expect(new Set((await codes).slice(1))).toEqual(new Set(['ERR_STOPPED']));
   }));
 
 test('a call that gives up has no effect, and frees its actor', () =>

@@ -1,0 +1,80 @@
+/** What a failed proposal of a call means to its caller. */
+import { CodedError, type ErrorCode } from '@quorate/core';
+import {
+  codeTooOld,
+  keyReused,
+  overloaded,
+  type Postponement,
+  runAgain,
+  timeNotAgreed,
+  timersBehind,
+} from './message.ts';
+
+export const callAgainMs = 250;
+
+/** Why a call has had no effect, and has to be proposed again. */
+export interface Delay {
+  /** The code and the text of the error at the call's deadline. */
+  readonly code: ErrorCode;
+  readonly reason: string;
+  readonly retryMs: number;
+  /** See `Postponement`. */
+  readonly ticket?: number | undefined;
+  /** Set if other calls of the actor may be able to run meanwhile. */
+  readonly letsOthersPass?: boolean | undefined;
+}
+
+export const othersWentFirst: Delay = {
+  code: 'ERR_OVERLOADED',
+  reason: 'other calls kept going first. Try again later',
+  retryMs: 0,
+};
+
+const stillCatchingUp: Delay = {
+  code: 'ERR_OVERLOADED',
+  reason: 'a timer of the actor is still making up for the runs that it missed. Try again later',
+  retryMs: callAgainMs,
+};
+
+const clocksDisagree: Delay = {
+  code: 'ERR_NO_QUORUM',
+  reason:
+    'it depends on the time, and no majority of the clocks agrees on that. ' +
+    'Check that the members are running and that their clocks are synchronized',
+  retryMs: callAgainMs,
+  letsOthersPass: true,
+};
+
+const publicCodes = new Map<unknown, ErrorCode>([
+  [overloaded, 'ERR_OVERLOADED'],
+  [keyReused, 'ERR_CONFLICT'],
+  [codeTooOld, 'ERR_UPGRADE_PENDING'],
+]);
+
+/** Undefined if the error is final. */
+export function delayOf(error: unknown): Delay | undefined {
+  if (!(error instanceof CodedError)) return undefined;
+  if (error.message === runAgain.message) return othersWentFirst;
+  const { code, details } = error.details;
+  if (code === timeNotAgreed) return clocksDisagree;
+  if (code !== timersBehind) return undefined;
+  if (!details) return stillCatchingUp;
+  const { retryMs, ticket, lacksThread, awaitsUpgrade } = details as Postponement;
+  return {
+    code: lacksThread ? 'ERR_THREAD_REFUSED' : awaitsUpgrade ? 'ERR_UPGRADE_PENDING' : 'ERR_OVERLOADED',
+    reason: error.message,
+    retryMs: Math.min(retryMs, callAgainMs),
+    ticket,
+    letsOthersPass: awaitsUpgrade,
+  };
+}
+
+export function finalErrorOf(error: unknown): unknown {
+  if (!(error instanceof CodedError)) return error;
+  const code = publicCodes.get(error.details['code']);
+  return code === undefined ? error : new CodedError(code, error.message, {});
+}
+
+export function errorAtDeadline({ code, reason }: Delay): CodedError {
+  return new CodedError(code, `the call had no effect: ${reason}`, {});
+}
