@@ -166,7 +166,7 @@ describe.each(['raft', 'multi-paxos'])('under %s', (algorithm) => {
 
     test('a call that cannot wait for a timer to catch up has no effect', () =>
       calm(async ({ auctions, after }) => {
-        const { tickUntil, bid } = auctions.at('a', { timeoutMs: 400 });
+        const { tickUntil, bid } = auctions.at('a', { timeoutMs: 300 });
         const calls = Promise.all([tickUntil(after(-5_000), 1, after(-1_000)), bid()]);
         await expect(calls).rejects.toMatchObject({ code: 'ERR_OVERLOADED' });
         expect(await auctions.get('a')).toMatchObject({ bids: 0, closings: [expect.any(Number)] });
