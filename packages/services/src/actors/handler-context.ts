@@ -1,6 +1,18 @@
 /** The type with which a function can take a handler's first argument. */
+import type { TaskDefinition, TaskUrl } from '../compute/task.ts';
 import type { CollectionOwner } from './collection.ts';
-import type { DurableActor, PartOf, Sender } from './handlers.ts';
+import type { DurableActor, Sender } from './handlers.ts';
+
+/** The type that `Parts` has under `Name`, if any. */
+type PartOf<Parts, Name, Default = unknown> = unknown extends Parts
+  ? Default
+  : Name extends keyof Parts
+    ? Parts[Name]
+    : Default;
+
+type InputsOf<Tasks> = {
+  [Name in keyof Tasks]: Tasks[Name] extends TaskUrl<TaskDefinition<infer In>> ? In : unknown;
+};
 
 type TaskNames<Parts> = keyof PartOf<Parts, 'tasks', Record<string, URL>> & string;
 
@@ -30,7 +42,7 @@ export type HandlerContext<
   PartOf<Parts, 'state'>,
   PartOf<Parts, 'timers'> & string,
   TaskNames<Parts>,
-  PartOf<Parts, 'tasks'>
+  InputsOf<PartOf<Parts, 'tasks'>>
 > &
-  Sender<PartOf<Parts, 'replies'> & string, TaskNames<Parts>, PartOf<Parts, 'tasks'>> &
+  Sender<PartOf<Parts, 'replies'> & string, TaskNames<Parts>, InputsOf<PartOf<Parts, 'tasks'>>> &
   CollectionOwner<PartOf<Parts, 'collections'>>;

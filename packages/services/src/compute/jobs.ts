@@ -68,6 +68,9 @@ export interface JobsOptions extends WorkerOptions, CallOptions {
   readonly modules?: Readonly<Record<string, TaskDefinition<any>>>;
 }
 
+/** A type parameter for the input would reject an app's stand-in for `Jobs` that declares its own type of input. */
+type InputOf<Task extends TaskDefinition> = Parameters<Task['run']>[0];
+
 /** The options that {@link Jobs.run} and {@link Jobs.map} share. There is no default timeout. */
 export interface TaskOptions extends CallOptions {
   /**
@@ -231,9 +234,9 @@ export class Jobs implements AsyncDisposable {
    * const path = await jobs.run<string>(resize, '/photos/7.jpg', { id: 'resize-7', retries: 5 });
    * ```
    */
-  async run<Out = unknown, In = unknown>(
-    task: TaskUrl<TaskDefinition<In, Out>>,
-    input: NoInfer<In>,
+  async run<Out = unknown, Task extends TaskDefinition = TaskDefinition>(
+    task: TaskUrl<Task> | TaskUrl<TaskDefinition<unknown, Out>>,
+    input: InputOf<Task>,
     options: RunOptions = {},
   ): Promise<Out> {
     const work = this.#admit(task, options, allowed.run);
@@ -274,9 +277,9 @@ export class Jobs implements AsyncDisposable {
    * for await (const result of jobs.map<number>(square, [1, 2, 3])) console.log(result); // 1, 4, 9
    * ```
    */
-  map<Out = unknown, In = unknown>(
-    task: TaskUrl<TaskDefinition<In, Out>>,
-    inputs: Iterable<NoInfer<In>> | AsyncIterable<NoInfer<In>>,
+  map<Out = unknown, Task extends TaskDefinition = TaskDefinition>(
+    task: TaskUrl<Task> | TaskUrl<TaskDefinition<unknown, Out>>,
+    inputs: Iterable<InputOf<Task>> | AsyncIterable<InputOf<Task>>,
     options: MapOptions = {},
   ): AsyncIterable<Out> {
     try {
@@ -313,9 +316,9 @@ export class Jobs implements AsyncDisposable {
    * const id = await jobs.enqueue(sendMail, { to: 'ada@example.com' }, { queue: 'mail', delayMs: 60_000 });
    * ```
    */
-  enqueue<In = unknown>(
-    task: TaskUrl<TaskDefinition<In>>,
-    input: NoInfer<In>,
+  enqueue<Task extends TaskDefinition = TaskDefinition>(
+    task: TaskUrl<Task>,
+    input: InputOf<Task>,
     options: EnqueueOptions = {},
   ): Promise<string> {
     return this.#queues.enqueue(task, input, options);
@@ -423,10 +426,10 @@ export class Jobs implements AsyncDisposable {
    * await jobs.schedule('digest', sendDigest, null, { cron: '0 9 * * MON-FRI', timezone: 'Europe/Berlin' });
    * ```
    */
-  schedule<In = unknown>(
+  schedule<Task extends TaskDefinition = TaskDefinition>(
     name: string,
-    task: TaskUrl<TaskDefinition<In>>,
-    input: NoInfer<In>,
+    task: TaskUrl<Task>,
+    input: InputOf<Task>,
     options: ScheduleOptions,
   ): Promise<void> {
     return this.#queues.schedule(name, task, input, options);

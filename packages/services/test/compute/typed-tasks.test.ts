@@ -91,3 +91,12 @@ test("an actor's enqueue takes its types from the URL, also in a helper", () => 
   defineDurableActor({ version: 1, state, tasks, methods: { go: ({ enqueue }) => enqueue('mail', 1) } });
   defineDurableActor({ state, methods: { narrow, released, go: (actor) => released(actor) } });
 });
+
+test('generic code, wrappers and stand-ins that were written for plain URLs still compile', () => {
+  expectTypeOf(<Name extends string>(tasks: Record<Name, URL>, name: Name) =>
+    defineDurableActor({ state: 0, tasks, methods: { go: ({ enqueue }) => enqueue(name, 1) } }),
+  ).toBeFunction();
+  expectTypeOf((jobs: Jobs, ...given: Parameters<Jobs['run']>) => jobs.run<number>(...given)).toBeFunction();
+  const enqueue = async (_task: URL, { to }: { to: string }) => to;
+  expectTypeOf({ enqueue } satisfies Pick<Jobs, 'enqueue'>).toBeObject();
+});
