@@ -30,6 +30,8 @@ export function isFromQuorate(error: unknown): boolean {
  */
 export function withCaller<Thrown>(error: Thrown, origin?: Error): Thrown {
   if (!(error instanceof CodedError) || traced.has(error)) return error;
+  // Only apps have subclasses, and a bundler can give their frames names that are not recognized as files.
+  if (Object.getPrototypeOf(error) !== CodedError.prototype) return error;
   const frames = callerFrames(origin);
   return frames.length > 0 && isFromQuorate(error)
     ? (append(copyOf(error, error.details), frames) as Thrown)

@@ -36,6 +36,9 @@ async function failCalls({ boxes, cluster, db, jobs, kv, locks }: App): Promise<
   expect(await checkoutRoute(() => kv.transact(() => Promise.reject(own)))).toBe(own);
   expect(await checkoutRoute(() => db.transaction(() => Promise.reject(own)))).toBe(own);
   expect(own.stack).toBe(stack);
+  const bundled = new (class extends CodedError {})('ERR_NOT_FOUND', 'there is no such user');
+  bundled.stack = 'CodedError\n    at route (webpack-internal:///(rsc)/./app/route.ts:3:9)';
+  expect(await checkoutRoute(() => db.transaction(() => Promise.reject(bundled)))).toBe(bundled);
 
   // These two share a batch, and so its error.
   await Promise.all(['a', 'b'].map((node) => cluster.faults.kill(node)));
