@@ -5,6 +5,7 @@
  * given back, since other nodes may be idle.
  */
 import type { Clock, Timer } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import type { ServiceGroup } from '../client/service-group.ts';
 import {
   type Assignment,
@@ -49,6 +50,7 @@ interface Running {
 
 export class HeldTasks {
   readonly #clock: Clock;
+  readonly #simulation: ServiceGroup['environment']['simulation'];
   readonly #outcomeBytesMax: number;
   readonly #runner: TaskRunner;
   readonly #concurrency: number;
@@ -78,6 +80,7 @@ export class HeldTasks {
     onFailure?: (assignment: Assignment, failure: Failure) => void,
   ) {
     this.#clock = clock;
+    this.#simulation = environment.simulation;
     this.#outcomeBytesMax = environment.commandBytesMax - itemBytes;
     this.#runner = runner;
     this.#concurrency = concurrency;
@@ -305,6 +308,8 @@ export class HeldTasks {
     };
     const timer = this.#clock.after(backOffMs, report);
     this.#backingOff.set(assignment, { timer, report });
+    // No replica knows of this retry, so a skip would jump over it.
+    this.#simulation?.noteTask(pause(this.#clock, backOffMs));
   }
 
   #reportProgress(assignment: Assignment): void {

@@ -114,6 +114,18 @@ test('it stops at schedules, delayed jobs and long sleeps, and waits for a slow 
   });
 });
 
+test('it waits for the retries of run, whose pauses only the worker knows', async () => {
+  await simulate({}, async (cluster) => {
+    let attempts = 0;
+    const task = defineTask(() => (++attempts < 10 ? Promise.reject(new Error('not yet')) : null));
+    const jobs = await Jobs.open(cluster, { threads: false, modules: { [mailUrl.href]: task } });
+    const running = jobs.run(mailUrl, null, { retries: 9 });
+    await cluster.skip(dayMs);
+    expect(attempts).toBe(10);
+    await running;
+  });
+});
+
 test("keys and a killed client's lease expire, and a live holder's lease does not", async () => {
   await simulate({}, async (cluster) => {
     const [kv, doomed] = [await Kv.open(cluster), await Kv.open(cluster.addClient('doomed'))];
