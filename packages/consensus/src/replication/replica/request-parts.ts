@@ -37,7 +37,7 @@ export interface RequestOptions<Lease> extends Common {
   /** What is committed and not yet applied. */
   readonly backlog: AdmissionParts['applyQueue'];
   readonly warnOfTime?: (message: string) => void;
-  readonly wallClock: Own<WallClockParts>;
+  readonly wallClock: Omit<Own<WallClockParts>, 'backlog'>;
   readonly leaseClock: (wallClock: WallClock) => Lease;
   readonly reads: Own<ReadsParts>;
   readonly proposals: Own<ProposalsParts>;
@@ -46,17 +46,17 @@ export interface RequestOptions<Lease> extends Common {
 export function buildRequestParts<Lease extends ProposalsParts['leaseClock']>(
   options: RequestOptions<Lease>,
 ): RequestParts<Lease> {
-  const { node, group, clock, state, clients, epochs } = options;
+  const { node, group, clock, state, clients, epochs, backlog } = options;
   const release = (): void => proposals.release();
   const logTime = new LogTime(clock, options.wallClock.source, state.timeMs, options.warnOfTime);
-  const wallClock = new WallClock({ clock, state, logTime, release, ...options.wallClock });
+  const wallClock = new WallClock({ clock, state, logTime, backlog, release, ...options.wallClock });
   const leaseClock = options.leaseClock(wallClock);
   const waitingReads = new WaitingReads({ clock, state, applyQueue: options.reads.applyQueue });
   state.listenToTopics(waitingReads);
   const gate = new VersionGate({ node, state, upgrade: options.upgrade });
   const common = { node, state, epochs, gate, wallClock };
   const reads = new Reads({ group, clock, waitingReads, ...common, ...options.reads });
-  const admission = new Admission({ clock, state, clients, applyQueue: options.backlog, release });
+  const admission = new Admission({ clock, state, clients, applyQueue: backlog, release });
   const proposals = new Proposals({
     clients,
     logTime,

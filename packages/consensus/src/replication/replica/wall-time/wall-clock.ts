@@ -13,6 +13,8 @@ export interface WallClockParts {
   readonly state: Pick<ReplicatedState, 'wallTime' | 'wakes' | 'effects'>;
   readonly source: WallSource;
   readonly logTime: Pick<LogTime, 'confirms' | 'isBlank' | 'stampMs'>;
+  /** What is committed and not yet applied. */
+  readonly backlog: { readonly waitingForMs: number };
   readonly mayWake: () => boolean;
   /** Proposes an entry without commands. */
   readonly wake: () => void;
@@ -47,6 +49,8 @@ export class WallClock {
   #seenAtMs = Number.NEGATIVE_INFINITY;
   /** When the entry that is in flight was proposed. */
   #proposedAtMs = Number.NEGATIVE_INFINITY;
+  /** The same, but it stays when an entry is applied, which may have been an earlier one. */
+  #lastProposedAtMs = Number.NEGATIVE_INFINITY;
   #isReadWaiting = false;
   /** Set while commands are held. */
   #hold: Timer | undefined;
@@ -159,6 +163,7 @@ export class WallClock {
     this.#firedAtMs = clock.nowMs();
     if (this.#nextEntryAtMs() <= clock.nowMs()) {
       this.#proposedAtMs = clock.nowMs();
+      this.#lastProposedAtMs = this.#proposedAtMs;
       this.#isReadWaiting = false;
       wake();
     }
@@ -167,7 +172,7 @@ export class WallClock {
 
   /** By the monotonic clock; infinite if this replica cannot propose, or nothing will become due. */
   #nextEntryAtMs(): number {
-    const { clock, state, source, mayWake, standByMs } = this.#parts;
+    const { clock, state, source, backlog, mayWake, standByMs } = this.#parts;
     const wakeAtMs = state.wallTime?.wakeAtMs() ?? Number.POSITIVE_INFINITY;
     if (standByMs !== undefined && wakeAtMs < this.#wakeAtMs) this.#seenAtMs = clock.nowMs();
     this.#wakeAtMs = wakeAtMs;
@@ -179,7 +184,10 @@ export class WallClock {
       this.#wokenAtMs = nowMs;
       this.#proposedAtMs = Number.NEGATIVE_INFINITY;
     }
-    const earliestMs = this.#proposedAtMs + wakeAgainMs;
+    // Each stall adds entries, and each one that is applied would cause the next. During a long sweep they would pile up
+    // until all commands are rejected, so they become rarer as the backlog grows.
+    const spacedMs = this.#lastProposedAtMs + backlog.waitingForMs / 2;
+    const earliestMs = Math.max(this.#proposedAtMs + wakeAgainMs, spacedMs);
     const { ms, verdict } = source.read(false);
     if (this.#isReadWaiting) return verdict === 'pending' ? nowMs + holdStepMs : earliestMs;
     if (verdict !== 'agreed' && wakeAtMs > 0) {
