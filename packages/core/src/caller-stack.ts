@@ -4,6 +4,7 @@
  * An error is made where an answer or a deadline arrives, so its stack does not lead to the call. V8 finds the functions
  * that await a promise when a stack is captured in a handler of that promise. A call that succeeds captures nothing.
  */
+import { nextTick } from 'node:process';
 import { CodedError, codeFoldersOf, type ErrorDetails, placeOf, placeUrlOf } from './coded-error.ts';
 
 /** The packages through which the app's calls pass. */
@@ -13,6 +14,10 @@ const ownFolders = ['core', 'storage', 'consensus', 'services'].flatMap((name) =
 
 /** Added to `Error.stackTraceLimit`, so that Quorate's frames leave room for the app's. */
 const ownFramesMax = 20;
+
+/** A capture takes about 0.1 ms, so an outage that fails 100,000 calls at once would block the event loop for seconds. */
+const capturesPerTickMax = 1_000;
+let captures = 0;
 
 /** The errors that show their caller. The layers above pass them on as they are. */
 const traced = new WeakSet<object>();
@@ -74,7 +79,8 @@ export function rejectWithCaller(
 /** The stack from the app's first frame on. It is empty in background work. */
 function callerFrames(origin?: Error): string[] {
   const limit = Error.stackTraceLimit;
-  if (!(limit > 0)) return [];
+  if (!(limit > 0) || captures === capturesPerTickMax) return [];
+  if (captures++ === 0) nextTick(() => (captures = 0));
   // An assignment would throw under `--frozen-intrinsics`.
   Reflect.set(Error, 'stackTraceLimit', limit + ownFramesMax);
   const here = origin ?? new Error();
