@@ -1,4 +1,4 @@
-/** What handlers did, as an entry of the log carries it. This is a stored format: see `docs/internals/actors.md`. */
+/** What handlers did, as an entry of the log carries it. This is a stored format: see `docs/design/durable-actors.md`. */
 import { decodeCopy, encodeWithin } from '@quorate/core';
 import { typedLimits } from '@quorate/core/internal';
 import type { StoredValue } from '../../value.ts';
