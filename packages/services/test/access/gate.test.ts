@@ -180,8 +180,9 @@ const table: readonly Row[] = [
     propose(cart, payloads.withEffects(batch(), Uint8Array.of(1), batch(call))),
   ],
   ...family('actors', 'cart', (kind) => propose(cart, batch(call, [Reflect.get(actorCommandKind, kind)])), {
-    write: 'call',
-    never: 'dropRelayed identify accept confirm reportFailure dropMessage settleJob forgetJob hold',
+    write: 'call keyedCall',
+    never:
+      'dropRelayed identify accept confirm reportFailure dropMessage settleJob forgetJob hold loggedKeyedCall',
   }),
   ['a query of actors', 'read', 'cart', toReplica(cart, 'read', { queries: encodeValue([['get', 'ada']]) })],
   ['a truncated batch of actors', 'never', 'cart', propose(cart, batch(call).subarray(0, 30))],
@@ -191,7 +192,7 @@ const table: readonly Row[] = [
       start-network declare-resources cut-links report-doubts`,
   }),
   ...family('backup', 'shop', (kind) => tell('node', encodeBackupRequest('1', [kind] as never)), {
-    never: 'begin hold take read renew end',
+    never: 'begin hold take read skip renew end',
   }),
   ['a sign of life', 'never', 'shop', tell('node', [1, []])],
   ['a message to any other actor', 'never', 'shop', tell('client-0', {})],
