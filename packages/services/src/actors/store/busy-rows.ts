@@ -137,6 +137,8 @@ export class BusyRows<Row> {
       if (at < returned || this.#young.has(id)) this.#emptyOldSlot(id);
     for (const [key, bytes] of this.#tree.range(slotKey(half, slots), slotKey(half + 1, 0)))
       if (bytes.indexOf(beyond) < bytes.length - 1) this.#tree.delete(key);
+    // A slot that it has deleted or reused may have held a row that is still current.
+    this.#tree.eraseRemains(area.busy, area.busy + beyond);
   }
 
   #age(): void {

@@ -139,6 +139,16 @@ function eraseFreeSpace(page: Buffer): void {
   page.fill(0, offsetsAt + 2 * countOf(page), u16(page, lowestAt));
 }
 
+/** A copy with zeros around the cells, which stay where they are. Undefined if it would be the same. */
+export function withoutRemains(page: Buffer): Buffer | undefined {
+  const clean = Buffer.from(page).fill(0, offsetsAt + 2 * countOf(page), pageEnd);
+  for (let slot = 0; slot < countOf(page); slot++) {
+    const at = offsetOf(page, slot);
+    page.copy(clean, at, at, at + lengthAt(page, at));
+  }
+  return clean.equals(page) ? undefined : clean;
+}
+
 function compact(page: Buffer): void {
   page.copy(scratch);
   let lowest = pageEnd;

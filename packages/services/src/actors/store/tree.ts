@@ -97,6 +97,17 @@ export class Tree {
     }
   }
 
+  /** Zeroes what release 0.4.0 has left of deleted rows with `from <= key < to`. */
+  eraseRemains(from: Bytes, to: Bytes): void {
+    for (let low = from; low < to; ) {
+      const path: Path = [];
+      const number = this.#leafOf(low, path);
+      const clean = layout.withoutRemains(this.#pages.view(number));
+      if (clean !== undefined) clean.copy(this.#pages.edit(number), 0, 0, pageEnd);
+      low = this.#boundOf(path, 1) ?? to;
+    }
+  }
+
   /** @param isBelow finds the leaf of the keys just below this one */
   #leafOf(key: Bytes, path?: Path, isBelow = false): number {
     for (let number = root; ; ) {

@@ -10,9 +10,12 @@ import { GroupState } from '../../../src/actors/replicated/group-state.ts';
 import { laneOf } from '../../../src/actors/replicated/inbox.ts';
 import { noLoad } from '../../../src/actors/replicated/message-queue.ts';
 import { packState, stateToBytes } from '../../../src/actors/replicated/packed-state.ts';
+import { beyond, u32 } from '../../../src/actors/store/bytes.ts';
 import { boundsOf, encodeKey } from '../../../src/actors/store/collection-keys.ts';
 import { HeapCopy } from '../../../src/actors/store/heap-copy.ts';
+import { area } from '../../../src/actors/store/rows.ts';
 import { TreeShelves } from '../../../src/actors/store/shelves.ts';
+import * as layout from '../../../src/actors/store/tree-page.ts';
 
 const context = { leaseTimeMs: 0, notify: () => undefined };
 const ids = [...'abcdefghijklmnopqrstuvwxyzé\uffff😀', 'a\0', 'x'.repeat(1_024)];
@@ -313,3 +316,26 @@ test.for([1, 2])(
     }
   },
 );
+
+test('a removal also erases the copies of a state in the slots that release 0.4.0 has deleted', () => {
+  const { pages } = new Stored(new NodeCache(2 ** 20));
+  const shelves = new TreeShelves(pages);
+  const [state, { tree }] = [new GroupState(shelves), shelves];
+  state.put('ada', { state: packState('address'), timers: [] }, context);
+  const slots = Array.from({ length: 40 }, (_, at) => `${area.busy}0${u32(at)}`);
+  for (const slot of slots) tree.set(slot, 'x'.repeat(500) + beyond);
+  const numbers = Array.from({ length: pages.count }, (_, at) => at);
+  const leaves = numbers.filter((number) => pages.view(number)[0] === layout.pageKind.leaf);
+  for (const number of leaves) {
+    const page = pages.edit(number);
+    const at = page.indexOf(layout.keyAt(page, 1), 0, 'latin1');
+    layout.remove(page, 1);
+    page.write('address', at);
+  }
+  const rows = [...tree.range(area.busy, beyond)];
+
+  state.put('ada', undefined, context);
+  expect(leaves.length).toBeGreaterThan(3);
+  expect(numbers.filter((number) => pages.view(number).includes('address'))).toEqual([]);
+  expect([...tree.range(area.busy, beyond)]).toEqual(rows);
+});
