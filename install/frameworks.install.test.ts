@@ -81,9 +81,11 @@ test('vitest runs the tests without configuration', async () => {
   const app = newApp('vitest');
   await install(app, 'vitest@4 tsx@4');
   app.write('counter.ts', counter);
-  copyFromManual(app, 'counter.test.ts');
+  for (const name of ['account.ts', 'book.ts'])
+    app.write(name, readFileSync(join(root, 'examples/library', name), 'utf8'));
+  copyFromManual(app, 'book.test.ts', 'counter.test.ts');
   const { stdout } = await app.run('npx', '--no', '--', 'vitest', 'run', '--testTimeout=60000');
-  expect(stdout).toContain('3 passed');
+  expect(stdout).toContain('4 passed');
 });
 
 describe('Jest', () => {

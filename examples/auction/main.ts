@@ -2,7 +2,7 @@
  * An auction house with a live page: `node examples/dist/auction/main.js ./auction-data`, and a port if 8080 is taken.
  *
  * It runs three nodes in this process. With `NODES`, `QUORATE_HERE` and `QUORATE_SECRET` in the environment, it runs
- * one member of a networked cluster instead: see docs/guides/actors.md. With a URL such as `postgres://user@host/shop` in
+ * one member of a networked cluster instead: see examples/README.md. With a URL such as `postgres://user@host/shop` in
  * place of the directory, it runs one of any number of instances on that database.
  */
 import { once } from 'node:events';

@@ -13,6 +13,7 @@ export async function crawl(fetchers: Fetchers, home: string): Promise<{ pages: 
     if (seen.has(url)) return;
     seen.add(url);
     const links = await linksOf(url).catch((error: unknown) => {
+      if (hasCode(error, 'ERR_NOT_FOUND')) return [];
       // A pool never repeats a message that was in progress on a lost node. Fetching a page twice is harmless.
       if (!hasCode(error, 'ERR_STOPPED')) throw error;
       retries++;

@@ -2,16 +2,18 @@
 import { defineActor, methods } from 'quorate/core';
 import { simulateActors } from 'quorate/simulation';
 import { expect, test } from 'vitest';
-import { crawl, type Fetchers } from '../dist/crawler/crawl.js';
-import { runExample } from '../run-example.ts';
+import { commentedOutput, runExample } from '../run-example.ts';
+import { crawl, type Fetchers } from './crawl.ts';
 
 test('a stray error costs one retry, and the node comes back', { tags: ['slow'] }, async () => {
-  const [down = '', ...rest] = await runExample('crawler');
+  const lines = await runExample('crawler');
+  const [down = '', ...rest] = lines.splice(3, 3);
+  expect(lines).toEqual(commentedOutput('crawler'));
   const [, node] = /^node ([a-d]) is down: .*JSON/.exec(down) ?? [];
   expect(rest).toEqual(['pages: 100, retries: 1', `node ${node} is back`]);
 });
 
-const url = new URL('../dist/crawler/fetcher.js', import.meta.url).href;
+const url = new URL('./fetcher.js', import.meta.url).href;
 
 /** Stands for the network: a site of five pages, each of which takes five seconds. */
 const slowFetcher = defineActor(({ timers }) => ({

@@ -1,10 +1,11 @@
 /** A member of the pool. An actor needs its own module, because it is loaded inside a node's thread. */
-import { defineActor, methods } from 'quorate/core';
+import { CodedError, defineActor, methods } from 'quorate/core';
 
 export default defineActor(() => ({
   receive: methods({
     async links(url: string) {
       const response = await fetch(url);
+      if (response.status === 404) throw new CodedError('ERR_NOT_FOUND', `${url} is a dead link`);
       if (!response.ok) throw new Error(`${url} has the status ${response.status}`);
       printNotice(response);
       return linksIn(await response.text(), url);

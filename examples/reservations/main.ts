@@ -11,4 +11,4 @@ await cluster.propose({ seat: '12A', forMs: 1_000 }).catch((error: CodedError) =
   console.log(error.code, error.details); // ERR_COMMAND_FAILED { code: 'TAKEN', details: { seat: '12A' } }
 });
 
-console.log('free:', await cluster.query({ whenFree: '12A' }, { wait: true }));
+console.log('free:', await cluster.query({ whenFree: '12A' }, { wait: true })); // free: true

@@ -1,0 +1,42 @@
+/** One copy of a book. While it is overdue, its reader gets a mail and a fee every day. */
+import { collection, defineDurableActor, type Reply } from 'quorate/services';
+import type account from './account.ts';
+
+export const remindUrl = new URL('./remind.js', import.meta.url);
+const patient = { retries: 20, backoff: { delayMs: 1_000, delayMsMax: 600_000 } };
+
+export default defineDurableActor({
+  state: { reader: '', loan: 0, notice: '' },
+  collections: { loans: collection<number, { reader: string; atMs: number }>() },
+  tasks: { remind: remindUrl },
+  methods: {
+    lend({ state, collections, nowMs, setTimer }, reader: string, forMs: number) {
+      if (state.reader !== '') throw new Error('This book is out.');
+      state.reader = reader;
+      state.notice = '';
+      setTimer('overdue', nowMs + forMs);
+      collections.loans.set(++state.loan, { reader, atMs: nowMs });
+      collections.loans.prune({ keep: 100 });
+    },
+    giveBack({ state, setTimer }) {
+      state.reader = '';
+      setTimer('overdue', null);
+    },
+    readersSince({ collections }, loan: number) {
+      return Array.from(collections.loans.range(loan), ([, { reader }]) => reader);
+    },
+  },
+  timers: {
+    overdue({ id, state, nowMs, setTimer, enqueue, send }) {
+      enqueue('remind', { to: state.reader, book: id }, { ...patient, reply: 'mailed', context: state.loan });
+      send<typeof account>('account', state.reader).charge(50);
+      setTimer('overdue', nowMs + 86_400_000);
+    },
+  },
+  replies: {
+    mailed({ state }, reply: Reply<string, number>) {
+      if (reply.context !== state.loan) return;
+      state.notice = reply.ok ? reply.value : `failed: ${reply.error.message}`;
+    },
+  },
+});

@@ -1,0 +1,161 @@
+// @module-tag slow
+/** Runs the programs of docs/guides/recipes.md in virtual time. */
+import {
+  collection,
+  DurableActors,
+  defineDurableActor,
+  defineTask,
+  Jobs,
+  serviceStateMachines,
+} from 'quorate/services';
+import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from 'quorate/simulation';
+import { expect, test } from 'vitest';
+import account from '../library/account.ts';
+import order from '../saga/order.ts';
+import payment from '../saga/payment.ts';
+import stock from '../saga/stock.ts';
+import { openReports } from './cancel-job.ts';
+import reminders, { notifyUrl } from './reminders.ts';
+import report from './report.ts';
+import notebook, { rewriteAll } from './reshape.ts';
+import history from './retention.ts';
+import { paymentRoute } from './retried-request.ts';
+import cart from './shared-helper.ts';
+import { outcomeOf } from './workflow-result.ts';
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+
+const simulate = (
+  actors: ClusterSimulationOptions['stateMachines'],
+  workload: (cluster: WorkloadCluster) => Promise<void>,
+) =>
+  simulateCluster(
+    { seed: 1, faults: false, stateMachines: { ...serviceStateMachines, ...actors } },
+    workload,
+  );
+
+async function valuesOf<Value>(entries: AsyncIterable<[unknown, Value]>): Promise<Value[]> {
+  const values: Value[] = [];
+  for await (const [, value] of entries) values.push(value);
+  return values;
+}
+
+test('a retried request pays once', () =>
+  simulate({ account }, async (cluster) => {
+    const accounts = await DurableActors.open(cluster, 'account', account);
+    await accounts.at('ada').charge(300);
+    const pay = await paymentRoute(cluster);
+    const headers = { 'idempotency-key': 'one' };
+    expect(await pay('ada', 100, headers)).toEqual({ status: 200, owed: 200 });
+    await cluster.faults.kill(await cluster.leader('account'));
+    expect(await pay('ada', 100, headers)).toEqual({ status: 200, owed: 200 });
+    expect(await pay('ada', 50, headers)).toEqual({ status: 409 });
+    expect(await pay('ada', 900, { 'idempotency-key': 'two' })).toEqual({ status: 422 });
+    expect(await pay('ada', 50, { 'idempotency-key': '' })).toEqual({ status: 400 });
+    expect(await pay('ada', 50, {})).toEqual({ status: 400 });
+    expect(await accounts.get('ada')).toEqual({ owed: 200 });
+  }));
+
+test('a workflow outlasts a wait that times out, and a later wait gets its result', () =>
+  simulate({ order, stock, payment }, async (cluster) => {
+    const ship = new URL('../saga/ship.ts', import.meta.url);
+    const modules = { [ship.href]: defineTask(() => cluster.sleep(40_000)) };
+    const jobs = await Jobs.open(cluster, { threads: false, modules });
+    const orders = await DurableActors.open(cluster, 'order', order, { jobs });
+    await (await DurableActors.open(cluster, 'stock', stock)).at('tea').supply(5, 4);
+    await (await DurableActors.open(cluster, 'payment', payment)).at('ada').credit(20);
+
+    await orders.at('17').place({ customer: 'ada', item: 'tea', count: 2, address: '12 Mill Lane' });
+    await expect(outcomeOf(orders, '17')).rejects.toMatchObject({ code: 'ERR_ASK_TIMEOUT' });
+    expect(await outcomeOf(orders, '17')).toBe('shipped');
+    expect(await outcomeOf(orders, '17')).toBe('shipped');
+    await expect(outcomeOf(orders, '18')).rejects.toThrow('no order');
+  }));
+
+test('each reminder is sent at its time, unless it was cancelled', () =>
+  simulate({ reminders }, async (cluster) => {
+    const sent: string[] = [];
+    const notify = defineTask(({ text }: { text: string }) => sent.push(text));
+    const jobs = await Jobs.open(cluster, { threads: false, modules: { [notifyUrl.href]: notify } });
+    const ada = (await DurableActors.open(cluster, 'reminders', reminders, { jobs })).at('ada');
+    const many = Array.from({ length: 120 }, (_, at) => `call ${at}`);
+    await Promise.all(many.map((text) => ada.add(3 * dayMs, text)));
+    await ada.add(dayMs, 'dentist');
+    await ada.cancel(await ada.add(hourMs, 'gym'));
+    await cluster.skip(2 * dayMs);
+    expect(sent.splice(0)).toEqual(['dentist']);
+    await cluster.skip(2 * dayMs);
+    expect(sent.sort()).toEqual(many.sort());
+  }));
+
+test('a history loses its events after 30 days, also more than one prune deletes', () =>
+  simulate({ history }, async (cluster) => {
+    const histories = await DurableActors.open(cluster, 'history', history);
+    await histories.at('ada').record(Array(2_100).fill('old'));
+    await cluster.skip(29 * dayMs);
+    await histories.at('ada').record(['new']);
+    expect(await valuesOf(histories.entries('ada', 'events'))).toHaveLength(2_101);
+    await cluster.skip(2 * dayMs + hourMs);
+    expect(await valuesOf(histories.entries('ada', 'events'))).toEqual(['new']);
+  }));
+
+const oldNotebook = defineDurableActor({
+  state: { last: 0 },
+  collections: { notes: collection<number, string>() },
+  methods: { add: ({ state, collections }, text: string) => collections.notes.set(++state.last, text) },
+});
+
+test('the notes of an earlier release can be read at once, and are all rewritten', () =>
+  simulate({ notebook: oldNotebook }, async (cluster) => {
+    const old = await DurableActors.open(cluster, 'notebook', oldNotebook);
+    await Promise.all(Array.from({ length: 450 }, () => old.at('ada').add('tea')));
+    cluster.deploy({ stateMachines: { ...serviceStateMachines, notebook } });
+    for (const node of cluster.nodes) {
+      await cluster.faults.kill(node);
+      await cluster.faults.restart(node);
+    }
+    const notebooks = await DurableActors.open(cluster, 'notebook', notebook);
+    const note = { text: 'tea', tags: [] };
+    expect(await notebooks.at('ada', { timeoutMs: 60_000 }).read(450)).toEqual(note);
+    await rewriteAll(cluster);
+    await cluster.sleep(5_000);
+    expect(await valuesOf(notebooks.entries('ada', 'notes'))).toEqual(Array(450).fill(note));
+    expect(await notebooks.get('ada')).toEqual({ last: 450, rewriteFrom: null });
+    await expect(valuesOf(old.entries('ada', 'notes'))).rejects.toMatchObject({
+      code: 'ERR_UPGRADE_PENDING',
+    });
+  }));
+
+test('both methods of the cart postpone its removal', () =>
+  simulate({ cart }, async (cluster) => {
+    const carts = await DurableActors.open(cluster, 'cart', cart);
+    await carts.at('ada').add('tea');
+    await carts.at('ada').add('milk');
+    await cluster.skip(20 * hourMs);
+    await carts.at('ada').undo();
+    await cluster.skip(20 * hourMs);
+    expect(await carts.get('ada')).toEqual({ items: ['tea'] });
+    await cluster.skip(5 * hourMs);
+    expect(await carts.get('ada')).toBeUndefined();
+  }));
+
+test('a cancellation aborts a running task, and keeps a waiting one from working', () =>
+  simulate({ report }, async (cluster) => {
+    const signals = new Map<string, AbortSignal>();
+    const { jobs, reports, cancel } = await openReports(cluster, async (id, signal) => {
+      signals.set(id, signal);
+      if (id === 'running') await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    });
+    await jobs.configure('reports', { concurrency: 1 });
+    const ids = ['running', 'waiting', 'wanted'];
+    for (const id of ids) await reports.at(id).start();
+    await cluster.sleep(5_000);
+    await cancel('waiting');
+    await cancel('running');
+    await cluster.sleep(10_000);
+    expect([...signals.keys()]).toEqual(['running', 'wanted']);
+    expect(signals.get('running')?.aborted).toBe(true);
+    const states = await Promise.all(ids.map((id) => reports.get(id)));
+    expect(states.map((state) => state?.status)).toEqual(['cancelled', 'cancelled', 'done']);
+  }));
