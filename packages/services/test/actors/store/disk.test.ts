@@ -92,8 +92,11 @@ test('a full disk rejects calls that add data, and removing actors makes room', 
     await expect(fill()).rejects.toMatchObject({ code: 'ERR_DISK_FULL' });
     const actors = await site.actors();
     for await (const { id } of actors.list('', patient)) await actors.at(id, patient).remove();
-    await site.world.sleep(2_000);
-    for (let count = 0; count < 5; count++) await site.write(1, large);
+    for (let count = 0; count < 5; count++) {
+      // The file does not shrink, so the disk has room for the unsaved pages of only a few calls.
+      await site.world.sleep(2_000);
+      await site.write(1, large);
+    }
     expect(usage.peakBytes).toBeLessThan(usage.totalBytes);
   });
 });
