@@ -186,7 +186,9 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         });
       await expect.poll(() => deployment.inForce(), soon).toEqual(after);
       await orders?.expectKeysKept();
-      await expect.poll(() => deployment.rollback(), soon).toMatch('only from a backup');
+      // Only actors without `version` have a format that the previous release lacks.
+      const rollback = orders === undefined ? `possible, to Quorate ${previous.name}` : 'only from a backup';
+      await expect.poll(() => deployment.rollback(), soon).toMatch(rollback);
       console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
 
       // A client of the previous release can also start after the upgrade.
