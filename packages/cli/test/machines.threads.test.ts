@@ -36,7 +36,7 @@ test('two members are founded and operated, and lose their quorum', async () => 
     async () => {
       const { code, stdout } = await folder.call('status', client);
       expect(stdout).toMatch(/^Health +ok\nLeader +[ab]\nEpoch +\d+: raft on a, b\n/);
-      expect(stdout.match(new RegExp(` ${release}$`, 'gm'))).toHaveLength(2);
+      expect(stdout.match(new RegExp(`^(?!Rollback).* ${release}$`, 'gm'))).toHaveLength(2);
       expect(code).toBe(0);
     },
     { ...patient, interval: 500 },
