@@ -9,13 +9,13 @@ import type { Draft } from './draft.ts';
 /**
  * Entries are applied while handlers run. The draft keeps the writes that were in flight when it took the actor, so their
  * arrival changes no answer.
- * @param isOwnTag whether this proposer has given out the tag
+ * @param draftTag that of the draft's own entry
  * @throws if a page cannot be read
  */
 export function answerQuestion(
   state: GroupState,
   draft: Draft,
-  isOwnTag: (tag: number) => boolean,
+  draftTag: number,
   question: Question,
 ): unknown {
   const { 0: id, 1: name } = question;
@@ -31,9 +31,9 @@ export function answerQuestion(
   );
   const answer = answerFrom(rows, question);
   const tag = tagOf(state.actors.get(id));
-  if (!hasReadTree || tag === drafted.rootTag || isOwnTag(tag)) return answer;
-  // Another proposer has changed the actor, so the turn cannot count, and its handler must not see rows that contradict
-  // its state. The change that fails gets this proposer a place in the queue of `Contention`.
+  if (!hasReadTree || tag === drafted.rootTag || (tag >= drafted.branchTag && tag <= draftTag)) return answer;
+  // An unexpected entry has changed the actor, so the turn cannot count, and its handler must not see rows that
+  // contradict its state. The change that fails gets this proposer a place in the queue of `Contention`.
   if (!draft.isFull) draft.use(drafted);
   return undefined;
 }

@@ -64,6 +64,8 @@ export interface DraftActor {
   writes: readonly Writes[];
   /** The tag that it had before the entries in flight. */
   readonly rootTag: number;
+  /** The entries of this proposer from this tag on have led to `actor`. An earlier one may be in flight, but forgotten. */
+  readonly branchTag: number;
   /** What its state and timers take in the entry. */
   bytes: number;
   /** How many tasks it has in the request to the thread, and its index there. */
@@ -147,6 +149,7 @@ export class Draft {
       ownWrites: undefined,
       writes: base === undefined ? this.#writesOfAbsent() : (expected?.writes ?? noWrites),
       rootTag: expected?.rootTag ?? tagOf(base),
+      branchTag: expected?.branchTag ?? this.#parts.tag,
       bytes: 0,
       tasks: 0,
       slot: 0,

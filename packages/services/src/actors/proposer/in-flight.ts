@@ -15,6 +15,8 @@ interface Expected {
   writes: readonly Writes[];
   /** The tag that the actor had before the chain. */
   readonly rootTag: number;
+  /** That of the first entry that has built on `rootTag`, even if it has been applied since. */
+  readonly branchTag: number;
   readonly firstTag: number;
   readonly lastTag: number;
 }
@@ -44,12 +46,13 @@ export class InFlight {
     id: string,
     actor: Actor | undefined,
     tag: number,
-    { rootTag, writes }: Pick<Expected, 'rootTag' | 'writes'>,
+    { rootTag, branchTag, writes }: Pick<Expected, 'rootTag' | 'branchTag' | 'writes'>,
   ): void {
     this.#actors.set(id, {
       actor,
       writes,
       rootTag,
+      branchTag,
       firstTag: this.#actors.get(id)?.firstTag ?? tag,
       lastTag: tag,
     });

@@ -246,9 +246,8 @@ export class Proposer implements EffectSource {
   }
 
   #answer({ plan }: Entry, question: Question): unknown {
-    const isOwnTag = (tag: number): boolean => tag > this.#self && tag <= plan.facts.tag;
     try {
-      return answerQuestion(this.#state(), plan.draft, isOwnTag, question);
+      return answerQuestion(this.#state(), plan.draft, plan.facts.tag, question);
     } catch (error) {
       // After a damaged page the replica stops. Without an answer the turn is void, whatever its handler does next.
       this.#warn(
