@@ -147,15 +147,17 @@ test.each([1, 2])("a task's put expires after its ttlMs, with %i shards", (shard
   }),
 );
 
-calmTest('options that a task cannot have cause a warning', async ({ open, task }) => {
-  const warnings = processWarnings();
-  await using jobs = await open();
-  Reflect.apply(defineTask, undefined, [() => null, { retries: 1 }]);
-  const work = task((_, { put }) => {
-    ['a'].forEach(put as (key: string) => void);
-    put('b', 1, { ifRevision: 0 } as object);
-    put('c', 1, { ttlMs: -1 });
-  });
-  await jobs.run(work, null);
-  expect(warnings()).toEqual([/retries/, /ifRevision/, /ttlMs/].map((name) => expect.stringMatching(name)));
-});
+// A process gives each of these warnings once, so the case cannot be repeated without threads.
+test('options that a task cannot have cause a warning', () =>
+  simulateJobs({ seed: 1, faults: false }, async ({ open, task }) => {
+    const warnings = processWarnings();
+    await using jobs = await open();
+    Reflect.apply(defineTask, undefined, [() => null, { retries: 1 }]);
+    const work = task((_, { put }) => {
+      ['a'].forEach(put as (key: string) => void);
+      put('b', 1, { ifRevision: 0 } as object);
+      put('c', 1, { ttlMs: -1 });
+    });
+    await jobs.run(work, null);
+    expect(warnings()).toEqual([/retries/, /ifRevision/, /ttlMs/].map((name) => expect.stringMatching(name)));
+  }));

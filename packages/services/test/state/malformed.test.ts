@@ -290,6 +290,9 @@ const row = ['x', 'left', 'a', 0, 'freeze', Uint8Array.of(0x91, 0xc2), null, nul
 const actorCommands = [
   [actorKind.identify, 'left', 'origin'],
   call('credit', 1),
+  [actorKind.keyedCall, 'a', 'credit', [1], 0, 'key', 'print'],
+  [actorKind.loggedKeyedCall, 0, null, 'a', 'key', 'print'],
+  [actorKind.keyedCall, 'a', 'credit', [1], 0, 'key', 'print'],
   call('payInterestAt', 5_000),
   call('work', 'input'),
   call('ask', 'right', 'b', 'credit', 1),
