@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { method, type Removal, rule } from '../guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
 
-const store = 'consensus/src/store';
+const stores = 'consensus/src/platform/stores';
 const bugs: Readonly<Record<string, Removal>> = {
   'a missing commit is not taken for a loss': method(
     'simulation/src/world/postgres-data.ts#PostgresData#admit',
@@ -12,18 +12,18 @@ const bugs: Readonly<Record<string, Removal>> = {
       admit.call(self, server, { ...caller, seen: caller.seen && { ...caller.seen, writer: null } }),
   ),
   'a new server is used before the instances have checked it': rule(
-    `${store}/postgres/continuity.ts#judge`,
+    `${stores}/postgres/continuity.ts#judge`,
     (judge) => (facts, witness) =>
       judge({ ...facts, timeline: facts.standing?.timeline ?? facts.timeline }, witness),
   ),
   'a restarted thread forgets what it has seen': rule(
-    `${store}/lasting-value.ts#lastingMemory`,
+    `${stores}/lasting-value.ts#lastingMemory`,
     (create) => () => {
       // Each thread gets a copy of this buffer, instead of sharing it.
       return new ArrayBuffer(create().byteLength);
     },
   ),
-  'a break raises no counts': rule(`${store}/log/breaks.ts#passBreaks`, () => () => undefined),
+  'a break raises no counts': rule('consensus/src/store/log/breaks.ts#passBreaks', () => () => undefined),
 };
 prepare(Object.values(bugs));
 const { runUnderLosses } = await import('./under-losses.ts');
