@@ -1,8 +1,10 @@
 // @module-tag slow
 /** Most of the built code is in bundles. Stacks still show where an error came from, with source maps and without. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { build } from 'esbuild';
+import { expect, onTestFinished, test } from 'vitest';
 import { root } from '../build/workspace.js';
 import { App } from './app.ts';
 
@@ -31,6 +33,12 @@ async function placeWith(...flags: readonly string[]): Promise<string> {
   return place;
 }
 
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-bundles-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
 test('a stack names the bundle, in which a comment names the source', async () => {
   const [, url = '', line] = (await placeWith()).match(/^(.*\/core\.bundle\.js):(\d+):\d+$/) ?? [];
   const above = readFileSync(new URL(url), 'utf8').split('\n').slice(0, Number(line));
@@ -51,6 +59,45 @@ test('a node with the services does not load the bundle of the hosts and tools',
   const loaded = await new App(root).node('--input-type=module', '--eval', code);
   expect(loaded).toContain('node.bundle.js');
   expect(loaded).not.toContain('consensus.bundle.js');
+});
+
+test('a node takes the compiled bundles from the thread of the app, and loads no pool', async () => {
+  const folder = temporaryFolder();
+  const spy = `
+    const vm = require('node:vm');
+    const say = (line) => require('node:fs').writeSync(1, line + '\\n');
+    if (!require('node:worker_threads').isMainThread) {
+      vm.Script = class extends vm.Script {
+        constructor(source, options) {
+          super(source, options);
+          if (/bundle/.test(options?.filename)) say(options.filename.split('/').at(-1) + ' ' + this.cachedDataRejected);
+        }
+      };
+      require('node:module').syncBuiltinESMExports();
+      process.on('exit', () => Object.keys(require.cache).some((file) => file.includes('piscina')) && say('piscina'));
+    }`;
+  writeFileSync(join(folder, 'spy.cjs'), spy);
+  const code = `
+    import { Cluster } from 'quorate';
+    await (await Cluster.start({ nodes: 1, storage: { directory: ${JSON.stringify(join(folder, 'data'))} } })).stop();`;
+  const flags = ['--require', join(folder, 'spy.cjs'), '--input-type=module', '--eval', code];
+  expect(await new App(root).node(...flags)).toEqual(
+    ['core', 'storage', 'node'].map((name) => `${name}.bundle.js false`),
+  );
+});
+
+test('a bundle that starts no threads runs without our files', async () => {
+  const contents = `import { seededRandom } from 'quorate/core'; console.log(seededRandom(1).below(1));`;
+  const folder = temporaryFolder();
+  const outfile = join(folder, 'app.mjs');
+  await build({
+    stdin: { contents, resolveDir: root },
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    outfile,
+  });
+  expect(await new App(folder).node(outfile)).toEqual(['0']);
 });
 
 test('objects that extend a spread share their hidden class', async () => {

@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -48,7 +48,13 @@ interface Server {
 
 /** Runs Node with `args`, and waits until it prints the address on which it listens. */
 async function serve(app: App, directory: string, ...args: readonly string[]): Promise<Server> {
-  const env = { ...environment, PATH: process.env['PATH'], PORT: '0', DATA_DIRECTORY: directory };
+  const env = {
+    ...environment,
+    PATH: process.env['PATH'],
+    HOSTNAME: '127.0.0.1',
+    PORT: '0',
+    DATA_DIRECTORY: directory,
+  };
   const child = spawn(process.execPath, args, { cwd: app.folder, env });
   const exited = once(child, 'exit');
   async function stop(): Promise<number | null> {
@@ -153,6 +159,21 @@ describe('Next.js', () => {
     await first.stop();
     const second = await serve(app, 'data', next, 'start', ...onLoopback);
     expect(await second.request('GET', '/')).toContain('Welcome, Ann');
+  });
+
+  test('the standalone output has every file that the threads load', async () => {
+    const config = pageFiles().get('next.config.mjs') ?? '';
+    app.write('next.config.mjs', config.replace('{', "{ output: 'standalone',"));
+    onTestFinished(() => app.write('next.config.mjs', config));
+    await app.run('node', next, 'build');
+    // Inside the project, Node would find a missing package in the folders above.
+    const standalone = newApp('standalone');
+    cpSync(join(app.folder, '.next/standalone'), standalone.folder, {
+      recursive: true,
+      verbatimSymlinks: true,
+    });
+    cpSync(join(app.folder, 'actors'), join(standalone.folder, 'actors'), { recursive: true });
+    await answersOnEveryRoute(await serve(standalone, join(standalone.folder, 'data'), 'server.js'));
   });
 
   test('`next dev` keeps its cluster when the module that started it is edited', async () => {

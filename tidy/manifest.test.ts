@@ -9,9 +9,10 @@ import { release } from '../packages/consensus/src/format/release.ts';
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const packages = workspacePackages();
 
-function fromRoot(name: string, paths: Readonly<Record<string, string>> = {}): Record<string, string> {
-  const entries = Object.entries(paths);
-  return Object.fromEntries(entries.map(([key, path]) => [key, `./${posix.join('packages', name, path)}`]));
+function fromRoot(name: string, paths: object = {}): Record<string, unknown> {
+  const moved = (path: string | object) =>
+    typeof path === 'string' ? `./${posix.join('packages', name, path)}` : fromRoot(name, path);
+  return Object.fromEntries(Object.entries(paths).map(([key, path]) => [key, moved(path)]));
 }
 
 test('each package is named as its folder, which the relative imports rely on, and has the version of the root', () => {

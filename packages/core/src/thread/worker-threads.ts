@@ -5,6 +5,7 @@ import { MessageChannel, SHARE_ENV } from 'node:worker_threads';
 import * as comlink from 'comlink';
 import { systemClock } from '../clock.ts';
 import { closePort, messagePortLink } from '../link/message-port.ts';
+import { shareCompiledBundles } from './bundle-loader.ts';
 import {
   type EndNotice,
   type NodeControl,
@@ -46,6 +47,7 @@ export const workerThreads: ThreadPlatform = {
     const { port1: reports, port2 } = new MessageChannel();
     const pauseFlags = new Int32Array(new SharedArrayBuffer(8));
     const threadNumber = new Int32Array(new SharedArrayBuffer(4));
+    shareCompiledBundles();
     const worker = startThread(new URL('./worker-entry.js', import.meta.url), {
       name: `node ${settings.node}`,
       workerData: { ...settings, pauseFlags, threadNumber, reports: port2 } satisfies WorkerSettings,

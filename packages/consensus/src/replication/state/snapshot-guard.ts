@@ -103,15 +103,15 @@ export class SnapshotGuard {
 export const unguarded = new SnapshotGuard();
 
 /** The guard of the state machine that is running. Maps that are used outside of any share one. */
-export let guard = new SnapshotGuard();
+export const running = { guard: new SnapshotGuard() };
 
 export function withGuard<T>(inner: SnapshotGuard, run: () => T): T {
-  const outer = guard;
-  guard = inner;
+  const outer = running.guard;
+  running.guard = inner;
   try {
     return run();
   } finally {
-    guard = outer;
+    running.guard = outer;
   }
 }
 

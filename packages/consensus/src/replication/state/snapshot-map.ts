@@ -7,7 +7,7 @@
  */
 import { CodedError } from '@quorate/core';
 import { decodeSavedValue, type SavedValueEncoder } from './saved-value.ts';
-import { guard, type OriginalOf } from './snapshot-guard.ts';
+import { type OriginalOf, running } from './snapshot-guard.ts';
 import { encoderOfThisSnapshot, fixed, SnapshotChunks } from './state-bytes.ts';
 
 /** A snapshot that is being drawn. */
@@ -67,13 +67,14 @@ export class SnapshotMap<Key extends string | number, Value> {
   get(key: Key): Value | undefined {
     const place = this.#places.get(key);
     const value = place === undefined ? undefined : this.#values[place];
-    if (guard.isWatching) guard.handOut(value);
+    if (running.guard.isWatching) running.guard.handOut(value);
     return value;
   }
 
   set(key: Key, value: Value): this {
     const place = this.#places.get(key);
-    if (guard.isWatching) guard.replace(place === undefined ? undefined : this.#values[place], value);
+    if (running.guard.isWatching)
+      running.guard.replace(place === undefined ? undefined : this.#values[place], value);
     if (place === undefined) {
       this.#places.set(key, this.#keys.length);
       this.#keys.push(key);
@@ -107,7 +108,7 @@ export class SnapshotMap<Key extends string | number, Value> {
   *[Symbol.iterator](): Generator<[Key, Value]> {
     for (const [key, place] of this.#places) {
       const value = this.#values[place] as Value;
-      if (guard.isWatching) guard.handOut(value);
+      if (running.guard.isWatching) running.guard.handOut(value);
       yield [key, value];
     }
   }
@@ -121,7 +122,9 @@ export class SnapshotMap<Key extends string | number, Value> {
     const end = this.#keys.length;
     const walk = { keys: this.#keys, values: this.#values, end, next: 0, before: new Map() };
     this.#walks.add(new WeakRef(walk));
-    return fixed(guard.protect((originalOf) => draw(walk, size, encoderOfThisSnapshot(), originalOf)));
+    return fixed(
+      running.guard.protect((originalOf) => draw(walk, size, encoderOfThisSnapshot(), originalOf)),
+    );
   }
 
   /**

@@ -8,7 +8,7 @@
 import { anything, CodedError, list, text, tuple } from '@quorate/core';
 import { roughBytes } from '../../format/outcomes.ts';
 import { decodeSavedValue, type SavedValueEncoder } from './saved-value.ts';
-import { guard, type OriginalOf, streamOf, unguarded, withGuard } from './snapshot-guard.ts';
+import { type OriginalOf, running, streamOf, unguarded, withGuard } from './snapshot-guard.ts';
 import { encoderOfThisSnapshot, fixed, SnapshotChunks } from './state-bytes.ts';
 
 /** About so many bytes are encoded at a time: about a millisecond of a thread. */
@@ -57,9 +57,9 @@ export function snapshotTables(
   const encode = encoderOfThisSnapshot();
   // A map stands for its range of this moment only if its iterator is made now.
   const begun = Object.entries(tables).map(([name, rows]) => ({ name, rows: rows[Symbol.iterator]() }));
-  if (guard === unguarded) return fixed(streamOf(chunksOf(begun, encode)));
+  if (running.guard === unguarded) return fixed(streamOf(chunksOf(begun, encode)));
   const ahead = begun.map((table) => (rangeMark in table.rows ? table : encodedAhead(table, encode)));
-  const stream = guard.protect((originalOf) => chunksOf(ahead, encode, originalOf));
+  const stream = running.guard.protect((originalOf) => chunksOf(ahead, encode, originalOf));
   return ahead.some(({ isLive }: Table) => isLive === true) ? stream : fixed(stream);
 }
 

@@ -5,7 +5,7 @@
  * copies older ones first, so a range or a snapshot costs nothing until something is written.
  */
 import { optionInvalid } from '@quorate/core';
-import { guard } from './snapshot-guard.ts';
+import { running } from './snapshot-guard.ts';
 import { rangeMark, restoreTables, snapshotTables } from './snapshot-tables.ts';
 
 /**
@@ -60,7 +60,7 @@ export class SortedMap<Key extends string | number, Value> {
     const { keys, items } = this.#leafOf(key);
     const at = countUpTo(keys, key, 0) - 1;
     const value = at >= 0 && keys[at] === key ? (items[at] as Value) : undefined;
-    if (guard.isWatching) guard.handOut(value);
+    if (running.guard.isWatching) running.guard.handOut(value);
     return value;
   }
 
@@ -68,7 +68,7 @@ export class SortedMap<Key extends string | number, Value> {
   first(): [Key, Value] | undefined {
     let node = this.#root;
     while (!node.isLeaf) node = childOf(node, 0);
-    if (guard.isWatching) guard.handOut(node.items[0]);
+    if (running.guard.isWatching) running.guard.handOut(node.items[0]);
     return this.#size === 0 ? undefined : [node.keys[0] as Key, node.items[0] as Value];
   }
 
@@ -82,7 +82,7 @@ export class SortedMap<Key extends string | number, Value> {
   exchange(key: Key, value: Value): Value | undefined {
     this.#checkKey(key);
     if (this.#append(key, value)) {
-      if (guard.isWatching) guard.replace(undefined, value);
+      if (running.guard.isWatching) running.guard.replace(undefined, value);
       return undefined;
     }
     const root = this.#writable(this.#root);
@@ -97,7 +97,7 @@ export class SortedMap<Key extends string | number, Value> {
       };
       split(this.#root, 0);
     }
-    if (guard.isWatching) guard.replace(previous, value);
+    if (running.guard.isWatching) running.guard.replace(previous, value);
     return previous;
   }
 
@@ -294,7 +294,7 @@ function* entriesOf<Key, Value>(root: TreeNode<Key>, from?: Key, to?: Key): Gene
   for (const { keys, items } of leavesOf(root, from)) {
     const end = to === undefined ? keys.length : countBelow(keys, to);
     for (let at = from === undefined ? 0 : countBelow(keys, from); at < end; at++) {
-      if (guard.isWatching) guard.handOut(items[at]);
+      if (running.guard.isWatching) running.guard.handOut(items[at]);
       yield [keys[at] as Key, items[at] as Value];
     }
     if (end < keys.length) return;
@@ -311,7 +311,7 @@ function* reversedEntriesOf<Key, Value>(root: TreeNode<Key>, from?: Key, to?: Ke
   for (const { keys, items } of reversedLeavesOf(root, to)) {
     const begin = from === undefined ? 0 : countBelow(keys, from);
     for (let at = (to === undefined ? keys.length : countBelow(keys, to)) - 1; at >= begin; at--) {
-      if (guard.isWatching) guard.handOut(items[at]);
+      if (running.guard.isWatching) running.guard.handOut(items[at]);
       yield [keys[at] as Key, items[at] as Value];
     }
     if (begin > 0) return;
