@@ -1,5 +1,5 @@
 /** A budget: the counts of each operation as they were last accepted, and how far a new count may exceed them. */
-import { amount, list, object, readJsonFile, text } from '../json-file.ts';
+import { amount, list, object, optional, readJsonFile, text } from '../json-file.ts';
 import { showCost } from '../report/figures.ts';
 import { writeTextFile } from '../result-file.ts';
 import type { Counts } from './counts.ts';
@@ -11,6 +11,8 @@ export interface CostRow extends Counts {
 
 export interface Budget {
   readonly runtime: string;
+  /** The code that the README's cart loads until its first write, summed over all threads. */
+  readonly codeBytes?: number | undefined;
   readonly rows: readonly CostRow[];
 }
 
@@ -26,16 +28,17 @@ export function readBudget(file: string): Budget {
   return readJsonFile(
     file,
     'a budget of cost --update',
-    object({ runtime: text, rows: list(row) }),
+    object({ runtime: text, codeBytes: optional(amount), rows: list(row) }),
   ) as Budget;
 }
 
 /** Each row takes one line, so that a diff shows which operation has changed. */
-export function writeBudget(file: string, rows: readonly CostRow[]): void {
+export function writeBudget(file: string, { codeBytes, rows }: Omit<Budget, 'runtime'>): void {
   const lines = rows.map(
     (row) => `    ${JSON.stringify(row, ['algorithm', 'operation', ...units], 1).replaceAll(/\n */g, ' ')}`,
   );
-  writeTextFile(file, `{\n  "runtime": "${runtime}",\n  "rows": [\n${lines.join(',\n')}\n  ]\n}\n`);
+  const code = codeBytes === undefined ? '' : `  "codeBytes": ${codeBytes},\n`;
+  writeTextFile(file, `{\n  "runtime": "${runtime}",\n${code}  "rows": [\n${lines.join(',\n')}\n  ]\n}\n`);
 }
 
 export function sameIn(rows: readonly CostRow[], { algorithm, operation }: CostRow): CostRow | undefined {
@@ -51,10 +54,16 @@ export function allowance(budget: Budget, row: CostRow, unit: keyof Counts): num
 export function overruns(budget: Budget, row: CostRow): string[] {
   const name = `${row.algorithm}, ${row.operation}`;
   if (sameIn(budget.rows, row) === undefined) return [`${name}: not in the budget`];
-  return units.flatMap((unit) => {
-    const allowed = allowance(budget, row, unit);
-    if (allowed === undefined || 100 * row[unit] <= (100 + growthPercentMax) * allowed) return [];
-    const percent = (100 * (row[unit] / allowed - 1)).toFixed(1);
-    return `${name}: ${showCost(row[unit])} ${unit}, ${percent} % above the budget of ${showCost(allowed)}`;
-  });
+  return units.flatMap((unit) => overrun(name, row[unit], unit, allowance(budget, row, unit)));
+}
+
+/** A budget without the count of code passes, because earlier releases did not write it. */
+export function codeOverruns(budget: Budget, codeBytes: number): string[] {
+  return overrun("the cart's start", codeBytes, 'bytes of code', budget.codeBytes ?? undefined);
+}
+
+function overrun(name: string, count: number, unit: string, allowed: number | undefined): string[] {
+  if (allowed === undefined || 100 * count <= (100 + growthPercentMax) * allowed) return [];
+  const percent = (100 * (count / allowed - 1)).toFixed(1);
+  return [`${name}: ${showCost(count)} ${unit}, ${percent} % above the budget of ${showCost(allowed)}`];
 }

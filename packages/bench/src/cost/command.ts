@@ -21,6 +21,7 @@ import {
   allowance,
   type Budget,
   type CostRow,
+  codeOverruns,
   growthPercentMax,
   overruns,
   readBudget,
@@ -31,6 +32,7 @@ import {
 } from './budget.ts';
 import type { Counted } from './counts.ts';
 import { type OperationName, operationNames, protocolOperations } from './operations.ts';
+import type { StartRequests } from './start-worker.ts';
 import type { Requests } from './worker.ts';
 
 interface CostFlags {
@@ -52,6 +54,9 @@ Each operation runs on a new three-node cluster, in waves of 1 or 256. Calls of
 JavaScript functions and bytes allocated on the heaps are summed over all
 threads, minus what the cluster does at rest. Unlike times, they hardly depend
 on how busy the machine is. They do not show native work or waiting.
+
+Without --operation, it also counts the code that a shopping cart on durable
+actors loads in all its threads until its first write.
 
 An operation that exceeds its budget is counted again, up to ${attemptsMax} times in all.
 
@@ -82,24 +87,30 @@ export const costCommand = defineMeasurement({
     const isOver = (row: Row): boolean =>
       budget !== undefined && !flags.update && overruns(budget, row).length > 0;
     const rows = await countAll(flags, isOver, onProgress);
+    const codeBytes = flags.operation === undefined ? await countCode(budget) : undefined;
     if (flags.update && flags.budget !== undefined)
-      writeBudget(flags.budget, updated(budget?.rows ?? [], rows));
-    return { budget, rows };
+      writeBudget(flags.budget, {
+        codeBytes: codeBytes ?? budget?.codeBytes,
+        rows: updated(budget?.rows ?? [], rows),
+      });
+    return { budget, codeBytes, rows };
   },
-  tables: ({ budget, rows }, flags) => [
+  tables: ({ budget, codeBytes, rows }, flags) => [
     renderTable(
       [algorithmColumn, label<Row>('operation', (row) => row.operation)],
       columnsWith(budget),
       rows,
     ),
+    ...(codeBytes === undefined ? [] : [codeLine(codeBytes, budget?.codeBytes)]),
     ...(flags.top > 0 ? rows.map(functionLines) : []),
     ...(budget && budget.runtime !== runtime
       ? [`Bytes are not compared, because the budget is for ${budget.runtime}.`]
       : []),
     ...(flags.update ? [`budget written: ${flags.budget}`] : []),
   ],
-  failures({ budget, rows }, { budget: file = '', update }) {
-    const lines = budget === undefined || update ? [] : rows.flatMap((row) => overruns(budget, row));
+  failures({ budget, codeBytes = 0, rows }, { budget: file = '', update }) {
+    if (budget === undefined || update) return [];
+    const lines = [...rows.flatMap((row) => overruns(budget, row)), ...codeOverruns(budget, codeBytes)];
     if (lines.length === 0) return [];
     return [
       ...lines,
@@ -157,8 +168,9 @@ async function countOnce(source: string, operation: OperationName): Promise<Row>
   if (isInterrupted()) throw new CodedError('ERR_ABORTED', 'interrupted');
   const worker = new URL('./worker.js', import.meta.url);
   const probe = fileURLToPath(new URL('./probe.js', import.meta.url));
-  // The optimizing compilers remove allocations, from a moment that differs between runs.
-  const nodeFlags = ['--max-optimized-bytecode-size=0', '--no-maglev', '--require', probe];
+  // The optimizing compilers remove allocations, from a moment that differs between runs. Without addons, Node loads
+  // the bundles as modules, so no function comes from the code cache, which would hide it from the coverage.
+  const nodeFlags = ['--max-optimized-bytecode-size=0', '--no-maglev', '--no-addons', '--require', probe];
   const counted = await withTemporaryDirectory('cost', (directory) =>
     withProcess(
       worker,
@@ -167,6 +179,24 @@ async function countOnce(source: string, operation: OperationName): Promise<Row>
     ),
   );
   return { algorithm: algorithmName(source), operation, ...counted };
+}
+
+/** After an election on a stalled machine, a second node loads the handlers, so this count is repeated too. */
+async function countCode(budget: Budget | undefined): Promise<number> {
+  const worker = new URL('./start-worker.js', import.meta.url);
+  for (let attempts = 1; ; attempts++) {
+    if (isInterrupted()) throw new CodedError('ERR_ABORTED', 'interrupted');
+    const bytes = await withTemporaryDirectory('cost', (directory) =>
+      withProcess(worker, (child: CalledProcess<StartRequests>) => child.ask('countCode', directory), []),
+    );
+    if (attempts === attemptsMax || budget === undefined || codeOverruns(budget, bytes).length === 0)
+      return bytes;
+  }
+}
+
+function codeLine(bytes: number, allowed: number | undefined): string {
+  const share = allowed ? `, ${showShare(bytes / allowed)} of the budget` : '';
+  return `The cart's start loads ${showCost(bytes)} bytes of code in all its threads${share}.`;
 }
 
 function columnsWith(budget: Budget | undefined): Column<Row>[] {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { overruns, runtime } from '../../src/cost/budget.ts';
+import { codeOverruns, overruns, runtime } from '../../src/cost/budget.ts';
 import { costCommand } from '../../src/cost/command.ts';
 import { perOperation, type ThreadCounts } from '../../src/cost/counts.ts';
 import { temporaryDirectory } from '../start-bench.ts';
@@ -20,6 +20,13 @@ test.each([
 test('a budget of another version of Node limits only the calls', () => {
   const lines = overruns({ runtime: 'Node 18', rows: [row] }, { ...row, calls: 400, bytes: 2_000 });
   expect(lines).toEqual([expect.stringContaining('400 calls')]);
+});
+
+test('the code of a start is limited only by a budget that has counted it', () => {
+  expect(codeOverruns({ runtime, rows: [] }, 2_000)).toEqual([]);
+  expect(codeOverruns({ runtime, rows: [], codeBytes: 1_000 }, 2_000)).toEqual([
+    "the cart's start: 2,000 bytes of code, 100.0 % above the budget of 1,000",
+  ]);
 });
 
 test.each([1_000, 9_000])('the work of timers is not counted in a run of %i ms', (runMs) => {
