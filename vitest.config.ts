@@ -71,7 +71,10 @@ const waitingFiles = [
   'packages/services/test/processes/counting*.threads.test.ts',
 ];
 
-const simulatedFiles = ['packages/{bench/test/sim,simulation/test}/**/*.threads.test.ts'];
+const simulatedFiles = [
+  'packages/{bench/test/sim,simulation/test}/**/*.threads.test.ts',
+  'packages/bench/test/study/papers.threads.test.ts',
+];
 
 const isInCi = process.argv.includes('--mode=ci');
 
@@ -103,6 +106,15 @@ const builtSources: Plugin = {
 /** In CI, tests that only compute get the processor time that the tests on real threads leave. */
 const computingTimeoutMs = 3_600_000;
 
+/**
+ * A simulation runs thousands of functions, none of which is very hot, so V8 would spend a third of the CPU time on
+ * optimizing them. That is free on a spare core, but CI has none. The first flag exists only on Node 20.
+ */
+const execArgv =
+  isInCi && process.versions.node.startsWith('20.')
+    ? ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=100']
+    : [];
+
 const skipped = [
   '**/node_modules/**',
   '**/dist/**',
@@ -133,6 +145,7 @@ function onSources(
         ...skipped,
       ],
       isolate,
+      execArgv,
       // Transforming the sources takes longer than most files, so a later run reuses the result.
       experimental: { fsModuleCache: true },
       setupFiles,
@@ -161,6 +174,7 @@ function onBuild(
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       pool: 'forks',
+      execArgv: name === 'simulated' ? execArgv : [],
       maxWorkers,
       sequence: { groupOrder },
     },

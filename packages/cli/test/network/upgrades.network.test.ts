@@ -71,8 +71,8 @@ async function underLoad(
   };
 }
 
-/** How many of the updated members go back at each step. */
-const goingBackMax = Number(process.env['QUORATE_GOING_BACK'] ?? Number.POSITIVE_INFINITY);
+/** How many of the updated members go back after the first, second and third update. Default: all. */
+const goingBack = process.env['QUORATE_GOING_BACK']?.split(',').map(Number) ?? [];
 const isOld = ({ quorate }: Machine): boolean => quorate === 'previous';
 const soon = { timeout: 60_000, interval: 500 };
 
@@ -170,7 +170,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         await expect.poll(() => deployment.rollback(), soon).toMatch(`possible, to Quorate ${release.name}`);
         expect(await deployment.inForce()).toEqual(before);
         await orders?.expectKeysWaiting();
-        for (const member of updated.toReversed().slice(0, goingBackMax))
+        for (const member of updated.toReversed().slice(0, goingBack[count - 1]))
           await restart(member, { quorate: 'previous' });
       }
       for (const member of members.filter(isOld))
