@@ -30,6 +30,13 @@ export const othersWentFirst: Delay = {
   retryMs: 0,
 };
 
+export const noLeader: Delay = {
+  code: 'ERR_NO_QUORUM',
+  reason:
+    'the group of the actor has no leader. Check that a majority of the members is running and connected',
+  retryMs: 0,
+};
+
 const stillCatchingUp: Delay = {
   code: 'ERR_OVERLOADED',
   reason: 'a timer of the actor is still making up for the runs that it missed. Try again later',

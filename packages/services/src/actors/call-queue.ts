@@ -1,5 +1,5 @@
 /** The calls of one actor wait here in their order, and only as many are proposed as are likely to run. */
-import type { CallOptions } from '@quorate/consensus';
+import type { CallOptions, Group } from '@quorate/consensus';
 import { defaultSessionLimitsOfClient, owned } from '@quorate/consensus/internal';
 import { type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
 import { abortedBy, pause } from '@quorate/core/internal';
@@ -14,6 +14,7 @@ import {
   delayOf,
   errorAtDeadline,
   finalErrorOf,
+  noLeader,
   othersWentFirst,
 } from './call-errors.ts';
 import { CallWindow, firstWindow } from './call-window.ts';
@@ -54,9 +55,11 @@ export class ActorCall extends Outcome<unknown> {
   }
 }
 
+type CalledGroup = ActorGroup & Pick<Group, 'status'>;
+
 /** The queues of one `DurableActors`. Only actors with unfinished calls have one. */
 export class CallQueues {
-  readonly group: ActorGroup;
+  readonly group: CalledGroup;
   readonly clock: Clock;
   /** Whether the group has several proposers, which take turns at an actor. See `Contention`. */
   readonly takesTurns: boolean;
@@ -66,7 +69,7 @@ export class CallQueues {
   /** It is shared, because a stack trace costs more than a call that succeeds. */
   #fullError: CodedError | undefined;
 
-  constructor(group: ActorGroup, clock: Clock, takesTurns: boolean) {
+  constructor(group: CalledGroup, clock: Clock, takesTurns: boolean) {
     this.group = group;
     this.clock = clock;
     this.takesTurns = takesTurns;
@@ -210,8 +213,10 @@ class CallQueue {
     };
   }
 
+  /** A waiting call expires before the proposed ones, so their errors come too late to tell it of an outage. */
   #expire(call: ActorCall): void {
-    this.#fail(call, errorAtDeadline(call.ownDelay ?? this.#delay));
+    const hasLeader = this.#all.group.status().leader !== undefined;
+    this.#fail(call, errorAtDeadline(call.ownDelay ?? (hasLeader ? this.#delay : noLeader)));
   }
 
   #fail(call: ActorCall, error: CodedError): void {

@@ -244,6 +244,34 @@ test('calls that expire or are aborted in the queue have no effect', () =>
     expect(await at('a').count(0)).toBe(outcomes.indexOf('ERR_OVERLOADED') + 1);
   }));
 
+test.each<[string, keyof typeof ways, (app: Awaited<ReturnType<typeof start>>) => unknown]>([
+  [
+    'the followers are down',
+    'one process',
+    async ({ cluster, group }) => {
+      const { leader, members } = group.status();
+      for (const node of members) if (node !== leader) await cluster.faults.kill(node);
+    },
+  ],
+  [
+    'the other machines are down',
+    'several machines',
+    ({ apps }) => apps.slice(1).map(({ process }) => process.kill()),
+  ],
+  ['etcd is down', 'etcd', ({ world }) => (world.etcd.isDown = true)],
+])('the calls in the queue name the missing quorum when %s', (_, way, strike) =>
+  play(ways[way] as Way, async (app) => {
+    await strike(app);
+    const codes = await times(firstWindow + 2, () =>
+      app.workers
+        .at('a')
+        .count(0)
+        .catch(({ code }) => code),
+    );
+    expect(codes.slice(firstWindow)).toEqual(['ERR_NO_QUORUM', 'ERR_NO_QUORUM']);
+  }),
+);
+
 test('a stop of the cluster ends the calls in the queue', () =>
   play(oneNode, async ({ world, cluster, at }) => {
     const codes = times(300, () =>
