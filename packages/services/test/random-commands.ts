@@ -10,6 +10,7 @@ export const newState = (): ServicesState => new ServicesState({ changesMax: 50,
 export async function runRandomCommands(
   seed: number,
   between = async (state: ServicesState): Promise<ServicesState> => state,
+  stepsBetween = 10,
 ): Promise<string[]> {
   const random = seededRandom(seed);
   const oneOf = <T>(...items: T[]): T => items[random.below(items.length)] as T;
@@ -72,7 +73,7 @@ export async function runRandomCommands(
     const result = state.apply(command, context);
     if (command[0] === commandKind.grant) leases.push(result as number);
     told.push(JSON.stringify([result, state.revision, state.wakeAtMs()]));
-    if (step % 10 !== 0) continue;
+    if (step % stepsBetween !== 0) continue;
     state = await between(state);
     for (const history of ['kv', 'names'] as const) {
       const [end] = state.query(['position', history, '']) as [number];
@@ -92,6 +93,7 @@ export async function runRandomCommands(
 export async function runRandomJobCommands(
   seed: number,
   between = async (state: ServicesState): Promise<ServicesState> => state,
+  stepsBetween = 10,
 ): Promise<string[]> {
   const random = seededRandom(seed);
   const recent = <T>(items: T[], count = items.length): T =>
@@ -145,7 +147,7 @@ export async function runRandomJobCommands(
         attempts.push([number, index, attempt]);
     const events = state.query(['jobEvents', recent(attempts, 20)[0], 0]);
     told.push(JSON.stringify([result, state.revision, state.wakeAtMs(), events]));
-    if (step % 10 === 0) state = await between(state);
+    if (step % stepsBetween === 0) state = await between(state);
   }
   return told;
 }

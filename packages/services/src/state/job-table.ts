@@ -6,6 +6,8 @@
  */
 import { NotYet } from '@quorate/consensus';
 import { invariant } from '@quorate/core';
+import { chained } from '../collections/lazy-rows.ts';
+import { SavedMap } from '../collections/saved-map.ts';
 import {
   type Assignment,
   type Failure,
@@ -48,14 +50,14 @@ export const queuedTopic = 'jobs/queued';
 export class JobTable {
   readonly #context: MachineContext;
   readonly #writePuts: WritePuts;
-  readonly #jobs = new Map<number, Job>();
+  readonly #jobs = new SavedMap<number, Job>();
   readonly #byKey = new Map<string, Job>();
   readonly #byCaller = new Map<number, Set<Job>>();
   readonly #byWorker = new Map<number, Set<Task>>();
   /** The jobs with queued tasks. They take turns, so that a long job does not hold up a short one. */
-  readonly #turns = new Set<Job>();
+  readonly #turns = new SavedMap<number, Job>();
   /** The jobs that get no turn until their caller has shown that it is alive. */
-  readonly #suspended = new Set<Job>();
+  readonly #suspended = new SavedMap<number, Job>();
   readonly #deadlines = new Deadlines<number>();
 
   constructor(context: MachineContext, writePuts: WritePuts) {
@@ -83,7 +85,7 @@ export class JobTable {
 
   /** It may come twice: inputs that the job has already are passed over. A job with an id takes no more. */
   submit(number: number, first: number, inputs: readonly StoredValue[], read: number): Refusal | undefined {
-    const job = this.#jobs.get(number);
+    const job = this.#jobs.edit(number);
     if (job === undefined || job.terms.lease === 0) return jobEnded(number);
     job.dropEventsThrough(read);
     this.#addInputs(job, inputs.slice(job.submitted - first));
@@ -109,21 +111,21 @@ export class JobTable {
   suspendAll(): void {
     for (const job of this.#jobs.values()) {
       if (job.terms.lease === 0) continue;
-      this.#suspended.add(job);
-      this.#turns.delete(job);
+      this.#suspended.set(job.number, job);
+      this.#turns.delete(job.number);
       this.#context.entry.notify(topicOf(job.number));
     }
   }
 
   resume(number: number): void {
     const job = this.#jobs.get(number);
-    if (job !== undefined && this.#suspended.delete(job) && job.queued.size > 0) this.#giveTurn(job);
+    if (job !== undefined && this.#suspended.delete(number) && job.queued.size > 0) this.#giveTurn(job);
   }
 
   eventsAfter(number: number, after: number): JobNews | Refusal | NotYet {
     const job = this.#jobs.get(number);
     if (job === undefined) return jobEnded(number);
-    if (this.#suspended.has(job)) return 'suspended';
+    if (this.#suspended.has(number)) return 'suspended';
     const events = job.eventsAfter(after);
     return events.length > 0 ? events : new NotYet(topicOf(number));
   }
@@ -197,10 +199,11 @@ export class JobTable {
     // Sorted, because a replica that has restored a snapshot has them in another order.
     const tasks = [...(this.#byWorker.get(lease) ?? [])].sort((a, b) => a.job - b.job || a.index - b.index);
     for (const task of tasks) {
+      const job = this.#jobOf(task);
       if (cause === 'expired') task.losses += 1;
       if (task.losses < lossesMax) this.#queue(task);
       else {
-        this.#jobOf(task).addFailure(task, 'fail', failureOf(`its worker was lost ${lossesMax} times`));
+        job.addFailure(task, 'fail', failureOf(`its worker was lost ${lossesMax} times`));
         this.#finish(task);
       }
     }
@@ -210,17 +213,13 @@ export class JobTable {
 
   // --- snapshots --------------------------------------------------------------------------------
 
-  rows(): readonly JobTableRow[] {
-    const rows: JobTableRow[] = [];
-    for (const job of this.#jobs.values()) {
-      rows.push(['job', job.row]);
-      if (job.record !== undefined) rows.push(['record', job.number, job.record]);
-      for (const task of job.tasks.values()) rows.push(['task', { ...task }]);
-      for (const event of job.events.values()) rows.push(['event', job.number, event]);
-    }
-    for (const { number } of this.#turns) rows.push(['turn', number]);
-    for (const { number } of this.#suspended) rows.push(['suspended', number]);
-    return rows;
+  /** As of this call. */
+  rows(): Iterable<JobTableRow> {
+    return chained<JobTableRow>(
+      this.#jobs.rows(rowsOfJob),
+      this.#turns.rows(({ number }) => [['turn', number] as const]),
+      this.#suspended.rows(({ number }) => [['suspended', number] as const]),
+    );
   }
 
   add(row: JobTableRow): void {
@@ -231,8 +230,8 @@ export class JobTable {
         ...row[2],
         ...('input' in row[2] && { input: ownCopyOf(row[2].input ?? null) }),
       };
-    else if (row[0] === 'turn') this.#turns.add(this.#jobOf({ job: row[1] }));
-    else if (row[0] === 'suspended') this.#suspended.add(this.#jobOf({ job: row[1] }));
+    else if (row[0] === 'turn') this.#turns.set(row[1], this.#jobOf({ job: row[1] }));
+    else if (row[0] === 'suspended') this.#suspended.set(row[1], this.#jobOf({ job: row[1] }));
     else {
       const task = { ...row[1], input: ownCopyOf(row[1].input) };
       this.#jobOf(task).tasks.set(task.index, task);
@@ -241,8 +240,9 @@ export class JobTable {
     }
   }
 
-  timeoutRows(): TimeoutRow[] {
-    return [...this.#jobs.values()].flatMap(({ number, attemptTimeoutMs }) =>
+  /** As of this call. */
+  timeoutRows(): Iterable<TimeoutRow> {
+    return this.#jobs.rows(({ number, attemptTimeoutMs }) =>
       attemptTimeoutMs === undefined ? [] : [[number, attemptTimeoutMs] as const],
     );
   }
@@ -276,8 +276,9 @@ export class JobTable {
     }
   }
 
+  /** A job or one of its tasks may be changed only after this call. */
   #jobOf({ job }: Pick<Task, 'job'>): Job {
-    const found = this.#jobs.get(job);
+    const found = this.#jobs.edit(job);
     invariant(found !== undefined, 'what belongs to a job goes with it');
     return found;
   }
@@ -285,23 +286,23 @@ export class JobTable {
   /** A task leaves the queue when the one after it is asked for, so one that does not fit into a batch stays. */
   *#inTurns(count: number): Generator<Task> {
     let left = count;
-    for (const job of this.#turns) {
+    for (let job = this.#turns.first; job !== undefined; job = this.#turns.first) {
       const [, task] = job.queued.first() ?? [];
       if (left-- <= 0 || task === undefined) return;
       yield task;
       job.queued.delete(task.index);
-      this.#turns.delete(job);
-      if (job.queued.size > 0) this.#turns.add(job);
+      this.#turns.delete(job.number);
+      if (job.queued.size > 0) this.#turns.set(job.number, job);
     }
   }
 
   #assign(task: Task, worker: number): Assignment {
+    const { terms, attemptTimeoutMs } = this.#jobOf(task);
     task.attempt += 1;
     task.worker = worker;
     addTo(this.#byWorker, worker, task);
     const { job, index, attempt, input, failures } = task;
     const delayMs = Math.min(backOffMs.first * 2 ** failures, backOffMs.max);
-    const { terms, attemptTimeoutMs } = this.#jobOf(task);
     const untimed = [
       job,
       index,
@@ -320,12 +321,12 @@ export class JobTable {
     this.#byWorker.get(task.worker)?.delete(task);
     task.worker = 0;
     job.queued.set(task.index, task);
-    if (!this.#suspended.has(job)) this.#giveTurn(job);
+    if (!this.#suspended.has(job.number)) this.#giveTurn(job);
   }
 
   #giveTurn(job: Job): void {
     if (this.#turns.size === 0) this.#context.entry.notify(queuedTopic);
-    this.#turns.add(job);
+    this.#turns.set(job.number, job);
   }
 
   #finish(task: Task): void {
@@ -345,11 +346,19 @@ export class JobTable {
     this.#jobs.delete(job.number);
     this.#byKey.delete(job.terms.key);
     this.#byCaller.get(job.terms.lease)?.delete(job);
-    this.#turns.delete(job);
-    this.#suspended.delete(job);
+    this.#turns.delete(job.number);
+    this.#suspended.delete(job.number);
     if (job.endsAtMs !== null) this.#deadlines.delete(job.endsAtMs, job.number);
     this.#context.entry.notify(topicOf(job.number));
   }
+}
+
+function rowsOfJob(job: Job): JobTableRow[] {
+  const rows: JobTableRow[] = [['job', job.row]];
+  if (job.record !== undefined) rows.push(['record', job.number, job.record]);
+  for (const task of job.tasks.values()) rows.push(['task', { ...task }]);
+  for (const event of job.events.values()) rows.push(['event', job.number, event]);
+  return rows;
 }
 
 function addTo<Item>(sets: Map<number, Set<Item>>, lease: number, item: Item): void {

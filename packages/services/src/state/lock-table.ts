@@ -5,8 +5,10 @@
  * frees a lock also grants it to the next, and notifies only the lease of that one.
  */
 import { NotYet } from '@quorate/consensus';
+import { chained } from '../collections/lazy-rows.ts';
 import { type Link, LinkedList } from '../collections/linked-list.ts';
 import { RenewedMap } from '../collections/renewed-map.ts';
+import { SavedMap } from '../collections/saved-map.ts';
 import {
   type GrantRows,
   type HolderRow,
@@ -51,12 +53,12 @@ const grantsAtOnce = 10_000;
 export class LockTable {
   readonly #context: MachineContext;
   readonly #names: NameLockListener;
-  readonly #locks: Readonly<Record<LockSpace, RenewedMap<string, LockState>>> = {
-    lock: new RenewedMap(),
-    barrier: new RenewedMap(),
-    names: new RenewedMap(),
+  readonly #locks: Readonly<Record<LockSpace, SavedMap<string, LockState>>> = {
+    lock: new SavedMap(),
+    barrier: new SavedMap(),
+    names: new SavedMap(),
   };
-  readonly #byLease = new Map<number, LeaseRequests>();
+  readonly #byLease = new SavedMap<number, LeaseRequests>();
   readonly #byToken = new RenewedMap<number, LockRequest>();
   readonly #delays = new Deadlines<string>();
   readonly rollCall: RollCall;
@@ -178,17 +180,12 @@ export class LockTable {
     return { ...pageOfLocks(this.#locks.lock.values(), prefix, after), revision: this.#context.revision };
   }
 
-  /** A copy. */
-  rows(): readonly LockRow[] {
-    const rows: LockRow[] = [];
-    for (const [lease, { used }] of this.#byLease) rows.push(['numbers', lease, used.save()]);
-    for (const lock of Object.values(this.#locks).flatMap((byName) => byName.values())) {
-      const { notBeforeMs, holders, queue } = lock;
-      if (notBeforeMs !== 0) rows.push(['delay', keyOf(lock), notBeforeMs]);
-      for (const { lease, number, wish, token } of [...holders.items(), ...queue.items()])
-        rows.push(['request', lease, number, wish, token]);
-    }
-    return rows;
+  /** As of this call. */
+  rows(): Iterable<LockRow> {
+    return chained(
+      this.#byLease.rows(({ used }, lease): LockRow[] => [['numbers', lease, used.save()]]),
+      ...Object.values(this.#locks).map((byName) => byName.rows(rowsOfLock)),
+    );
   }
 
   add(row: LockRow): void {
@@ -237,6 +234,7 @@ export class LockTable {
   #grantNext(lock: LockState): void {
     const { holders, queue, notBeforeMs } = lock;
     if (notBeforeMs !== 0) return;
+    this.#locks[lock.space].edit(lock.name);
     const arrived = queue.size;
     for (let request = this.#nextIn(lock); request !== undefined; request = this.#nextIn(lock)) {
       const { wish } = request;
@@ -286,6 +284,7 @@ export class LockTable {
   #remove({ lease, number, wish, lock, link, grantLink, token }: LockRequest): void {
     const { byNumber, grants } = this.#requestsOf(lease);
     byNumber.delete(number);
+    this.#locks[lock.space].edit(lock.name);
     if (link !== undefined) (token === 0 ? lock.queue : lock.holders).remove(link);
     if (grantLink !== undefined) grants?.remove(grantLink);
     if (wish.mode === 'semaphore') lock.semaphoreUsers -= 1;
@@ -300,13 +299,15 @@ export class LockTable {
   }
 
   #delay(lock: LockState, untilMs: number): void {
+    this.#locks[lock.space].edit(lock.name);
     this.#delays.delete(lock.notBeforeMs, keyOf(lock));
     lock.notBeforeMs = Math.max(lock.notBeforeMs, untilMs);
     this.#delays.add(lock.notBeforeMs, keyOf(lock));
   }
 
+  /** The result may be changed. */
   #lockOf(space: LockSpace, name: string): LockState {
-    const known = this.#locks[space].get(name);
+    const known = this.#locks[space].edit(name);
     if (known !== undefined) return known;
     const [holders, queue] = [new LinkedList<LockRequest>(), new LinkedList<LockRequest>()];
     const lock = { space, name, holders, queue, semaphoreUsers: 0, permits: 0, notBeforeMs: 0 };
@@ -314,13 +315,22 @@ export class LockTable {
     return lock;
   }
 
+  /** The result may be changed. */
   #requestsOf(lease: number): LeaseRequests {
-    const known = this.#byLease.get(lease);
+    const known = this.#byLease.edit(lease);
     if (known !== undefined) return known;
     const requests = { byNumber: new RenewedMap<number, LockRequest>(), used: new UsedNumbers() };
     this.#byLease.set(lease, requests);
     return requests;
   }
+}
+
+function rowsOfLock(lock: LockState): LockRow[] {
+  const { notBeforeMs, holders, queue } = lock;
+  const rows: LockRow[] = notBeforeMs === 0 ? [] : [['delay', keyOf(lock), notBeforeMs]];
+  for (const { lease, number, wish, token } of [...holders.items(), ...queue.items()])
+    rows.push(['request', lease, number, wish, token]);
+  return rows;
 }
 
 function grantsTopic(lease: number): string {

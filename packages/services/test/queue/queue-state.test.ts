@@ -216,7 +216,7 @@ test('a snapshot keeps the starts of a rate limit that was removed while the clo
   table.configure('mail', { rateLimit: [0, 0] });
   const restored = new QueueTable(context, () => undefined);
   for (const row of table.rows()) restored.add(row);
-  expect(restored.rows()).toEqual(table.rows());
+  expect([...restored.rows()]).toEqual([...table.rows()]);
 });
 
 test.each([

@@ -19,9 +19,9 @@ test('a result goes when it is read, and the job when it is ended', () => {
   const { table, job } = tableWithJob(1);
   expect(table.eventsAfter(job, 0)).toEqual([[1, 0, 'result', 'result']]);
   table.submit(job, 1, [], 1);
-  expect(table.rows().map(([type]) => type)).toEqual(['job']);
+  expect(Array.from(table.rows(), ([type]) => type)).toEqual(['job']);
   table.end(job);
-  expect(table.rows()).toEqual([]);
+  expect([...table.rows()]).toEqual([]);
 });
 
 test('the result of a job with an id cannot be cancelled, and goes after an hour', () => {
@@ -30,7 +30,7 @@ test('the result of a job with an id cannot be cancelled, and goes after an hour
   expect([table.endedAmong([job]), table.wakeAtMs]).toEqual([[], 3_600_000]);
   context.entry = { ...context.entry, leaseTimeMs: table.wakeAtMs };
   table.dropDueResults();
-  expect([table.rows(), table.wakeAtMs]).toEqual([[], Number.POSITIVE_INFINITY]);
+  expect([[...table.rows()], table.wakeAtMs]).toEqual([[], Number.POSITIVE_INFINITY]);
 });
 
 test('inputs that are submitted twice are tasks once', () => {
@@ -70,5 +70,5 @@ test('a suspended job gets no turn until it is resumed, also after a snapshot, a
   expect(take()).toEqual(['taken', 'queued']);
   table.suspendAll();
   table.leaseEnded(1, 'expired');
-  expect(table.rows().map(([type]) => type)).toEqual(['job', 'record', 'task']);
+  expect(Array.from(table.rows(), ([type]) => type)).toEqual(['job', 'record', 'task']);
 });

@@ -6,6 +6,7 @@
  * are passed over until they do. A lease that has never attended, such as one of an earlier release, counts as present.
  */
 import { NotYet } from '@quorate/consensus';
+import { SavedMap } from '../../collections/saved-map.ts';
 import { Deadlines } from '../deadlines.ts';
 import type { MachineContext } from '../machine-context.ts';
 
@@ -18,7 +19,7 @@ export type RollCallRow = readonly [lease: number, presence: Presence];
 
 export class RollCall {
   readonly #context: MachineContext;
-  readonly #leases = new Map<number, Presence>();
+  readonly #leases = new SavedMap<number, Presence>();
   readonly #deadlines = new Deadlines<number>();
 
   constructor(context: MachineContext) {
@@ -56,9 +57,9 @@ export class RollCall {
     this.#leases.delete(lease);
   }
 
-  /** A copy. */
-  rows(): readonly RollCallRow[] {
-    return [...this.#leases];
+  /** As of this call. */
+  rows(): Iterable<RollCallRow> {
+    return this.#leases.rows((presence, lease) => [[lease, presence] as const]);
   }
 
   add([lease, presence]: RollCallRow): void {

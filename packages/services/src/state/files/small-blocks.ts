@@ -7,6 +7,8 @@
  */
 import { SortedMap } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
+import { mapped } from '../../collections/lazy-rows.ts';
+import { SavedMap } from '../../collections/saved-map.ts';
 import { fromStored, ownCopyOf, type StoredValue } from '../../value.ts';
 
 export type SmallBlockRow = readonly [name: string, bytes: Uint8Array];
@@ -24,7 +26,7 @@ const nameBytes = 32;
 const generationBytes = 4 * 2 ** 20;
 
 export class SmallBlocks {
-  readonly #blocks = new Map<string, SmallBlock>();
+  readonly #blocks = new SavedMap<string, SmallBlock>();
   readonly #held = new SortedMap<string, SmallBlock>();
   /** Blocks that lost their last holder at `#revision`. A rename deletes one key before it writes the other. */
   readonly #released: SmallBlock[] = [];
@@ -66,21 +68,23 @@ export class SmallBlocks {
     if (revision !== this.#revision) this.#dropReleased();
     this.#revision = revision;
     const before = this.#held.get(key);
-    if (before !== undefined && --before.holders === 0) this.#released.push(before);
+    if (before !== undefined) {
+      this.#blocks.edit(before.name);
+      if (--before.holders === 0) this.#released.push(before);
+    }
     const name = firstBlockOf(value);
     if (name !== undefined && this.#blocks.has(name)) this.addHolder([key, name]);
     else if (before !== undefined) this.#held.delete(key);
   }
 
-  rows(): SmallBlockRow[] {
-    return [...this.#blocks.values()]
-      .filter(({ holders }) => holders > 0)
-      .map(({ name, bytes }) => [name, bytes]);
+  /** As of this call. */
+  rows(): Iterable<SmallBlockRow> {
+    return this.#blocks.rows(({ name, bytes, holders }) => (holders > 0 ? [[name, bytes] as const] : []));
   }
 
   /** As of this call. */
   holderRows(): Iterable<SmallBlockHolderRow> {
-    return holderRowsOf(this.#held.range());
+    return mapped(this.#held.range(), ([key, { name }]) => [key, name]);
   }
 
   add([name, bytes]: SmallBlockRow): void {
@@ -89,7 +93,7 @@ export class SmallBlocks {
   }
 
   addHolder([key, name]: SmallBlockHolderRow): void {
-    const block = this.#blocks.get(name) as SmallBlock;
+    const block = this.#blocks.edit(name) as SmallBlock;
     block.holders += 1;
     this.#held.set(key, block);
   }
@@ -128,8 +132,4 @@ function fieldsOf(value: StoredValue | undefined): readonly unknown[] {
   } catch {
     return [];
   }
-}
-
-function* holderRowsOf(held: Iterable<readonly [string, SmallBlock]>): Generator<SmallBlockHolderRow> {
-  for (const [key, { name }] of held) yield [key, name];
 }

@@ -2,8 +2,10 @@
  * The commands and queries of job queues. They see the jobs that `run` has created with an id too, because all jobs share one
  * space of ids. Such a job moves to the queue table when it is cancelled or retried.
  */
+
 import { NotYet } from '@quorate/consensus';
 import { flag, integer, list, text, tuple } from '@quorate/core';
+import { chained, mapped } from '../../collections/lazy-rows.ts';
 import { idOfKey, type Report, type Taken } from '../../job-messages.ts';
 import { type Refusal, refusal } from '../../message.ts';
 import {
@@ -298,16 +300,15 @@ export class JobQueues {
     return rowsOf(this.#table.index.range());
   }
 
-  rows(): QueuesRow[] {
-    const schedules = this.#schedules.rows().map((schedule) => ['schedule', schedule] as const);
-    const outboxes = Array.from(this.#lastByOutbox, (entry) => ['outbox', ...entry] as const);
-    return [
-      ...this.#table.rows(),
-      ...schedules,
-      ...outboxes,
-      ...Array.from(this.#localOutboxes, (name) => ['localOutbox', name] as const),
-      ...(this.#areTasksFirst ? [['tasksFirst'] as const] : []),
-    ];
+  /** As of this call. The outboxes are copied, because there is only one for each group of actors. */
+  rows(): Iterable<QueuesRow> {
+    return chained<QueuesRow>(
+      this.#table.rows(),
+      mapped(this.#schedules.rows(), (schedule) => ['schedule', schedule]),
+      Array.from(this.#lastByOutbox, (entry) => ['outbox', ...entry] as const),
+      Array.from(this.#localOutboxes, (name) => ['localOutbox', name] as const),
+      this.#areTasksFirst ? [['tasksFirst']] : [],
+    );
   }
 
   addJob(row: QueuedJobRow): void {

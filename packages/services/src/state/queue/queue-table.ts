@@ -4,8 +4,10 @@
  * Each attempt has a ticket, a number that no other has or will have, and its worker knows it only by that. So a report of
  * an attempt that was cancelled or reassigned finds nothing to change.
  */
+
 import { SortedMap } from '@quorate/consensus';
 import { wallSkewMsMax } from '@quorate/consensus/internal';
+import { chained, mapped } from '../../collections/lazy-rows.ts';
 import { type Assignment, failureOf, type News } from '../../job-messages.ts';
 import { type Refusal, refusal } from '../../message.ts';
 import {
@@ -375,15 +377,14 @@ export class QueueTable {
 
   // --- snapshots --------------------------------------------------------------------------------
 
-  /** All but the jobs, which are restored first. */
-  rows(): QueueTableRow[] {
-    const rows: QueueTableRow[] = this.#lastQueue === '' ? [] : [['turn', this.#lastQueue]];
-    for (const [name, queue] of this.index.queues) {
-      rows.push(['queue', queue.row]);
-      for (const [atMs, count] of queue.starts()) rows.push(['starts', name, atMs, count]);
-    }
-    for (const [, attempt] of this.#attempts) rows.push(['attempt', attempt]);
-    return rows;
+  /** All but the jobs, which are restored first, as of this call. It visits each queue, of which there are at most `queuesMax`. */
+  rows(): Iterable<QueueTableRow> {
+    const queues = Array.from(this.index.queues, ([, queue]) => [queue.row, queue.starts()] as const);
+    return chained<QueueTableRow>(
+      this.#lastQueue === '' ? [] : [['turn', this.#lastQueue]],
+      rowsOfQueues(queues),
+      mapped(this.#attempts.range(), ([, attempt]) => ['attempt', attempt]),
+    );
   }
 
   addJob(row: QueuedJobRow): void {
@@ -506,6 +507,15 @@ export class QueueTable {
     else if (this.#open.exchange(queue.name, queue) === undefined)
       this.#context.entry.notify(openTopicOf(queue.name));
     if (queue.isUnused) this.index.queues.delete(queue.name);
+  }
+}
+
+function* rowsOfQueues(
+  queues: readonly (readonly [NamedQueueRow, ReturnType<NamedQueue['starts']>])[],
+): Generator<QueueTableRow> {
+  for (const [row, starts] of queues) {
+    yield ['queue', row];
+    for (const [atMs, count] of starts) yield ['starts', row[0], atMs, count];
   }
 }
 

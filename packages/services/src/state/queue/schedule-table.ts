@@ -6,6 +6,7 @@
  */
 import { NotYet, SortedMap } from '@quorate/consensus';
 import { integer, tuple } from '@quorate/core';
+import { mapped } from '../../collections/lazy-rows.ts';
 import { type Refusal, refusal } from '../../message.ts';
 import { type ScheduleOrder, type ScheduleView, termAt, type Unplanned } from '../../queue-messages.ts';
 import { ownCopyOf } from '../../value.ts';
@@ -153,8 +154,9 @@ export class ScheduleTable {
     );
   }
 
-  rows(): Schedule[] {
-    return Array.from(this.#schedules.range(), ([, schedule]) => schedule);
+  /** As of this call. */
+  rows(): Iterable<Schedule> {
+    return mapped(this.#schedules.range(), ([, schedule]) => schedule);
   }
 
   add(schedule: Schedule): void {
