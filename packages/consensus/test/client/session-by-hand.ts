@@ -32,6 +32,9 @@ class HandClock implements Clock {
       },
     };
   }
+  get timersSet(): number {
+    return this.#timers.length;
+  }
   defer(run: () => void): void {
     this.#deferred.push(run);
   }
