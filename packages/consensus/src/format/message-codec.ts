@@ -381,3 +381,8 @@ export function decodeClientMessage(wire: unknown): ClientMessage {
 export function asksForMembers(wire: unknown): boolean {
   return flatReplicaMessages.typeOf(wire) === 'list-members';
 }
+
+/** Whether this is one of the messages that replicas exchange for every write: the protocol's own, or a state hash. */
+export function isRoutine(wire: unknown): boolean {
+  return kindOf(wire) === kinds.protocol || flatReplicaMessages.typeOf(wire) === 'state-hash';
+}

@@ -1,9 +1,11 @@
 /** The replicas of a node: which of them get ticks, what all of them are told, and what nodes tell each other. */
 import type { ActorRef, NodeId, SignsOfLife } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { encodeReplicaMessage } from '../../src/format/message-codec.ts';
 import { groupsMax } from '../../src/format/tuning.ts';
 import { decodeAlive, encodeAlive } from '../../src/node/failure-detector.ts';
 import { GroupHost, type HostedReplica } from '../../src/node/group-host.ts';
+import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
 
 const [a, b, c] = ['a', 'b', 'c'] as [NodeId, NodeId, NodeId];
 
@@ -11,6 +13,7 @@ const [a, b, c] = ['a', 'b', 'c'] as [NodeId, NodeId, NodeId];
 class Noting implements HostedReplica {
   readonly told: string[] = [];
   isIdle = false;
+  isSettled = false;
   isLeaderless = false;
   hasFailed = false;
   readonly runs = [{ epoch: { members: [a, b, c] } }];
@@ -23,7 +26,7 @@ class Noting implements HostedReplica {
   receive(wire: unknown): void {
     if (wire === 'bug') throw new Error('a bug');
     this.told.push(`received ${wire}`);
-    this.isIdle = false;
+    this.isIdle = this.isSettled;
   }
   tick(mayElect: boolean): void {
     this.told.push(mayElect ? 'tick' : 'tick beside');
@@ -58,11 +61,16 @@ const from = (node: string): ActorRef => ({ address: `${node}/node` }) as ActorR
 class Timers {
   nowMs = 0;
   fired = 0;
-  readonly #waiting: { readonly atMs: number; readonly run: () => void }[] = [];
+  #waiting: { readonly atMs: number; readonly run: () => void }[] = [];
 
   after(delayMs: number, run: () => void) {
-    this.#waiting.push({ atMs: this.nowMs + delayMs, run });
-    return { cancel: () => undefined };
+    const timer = { atMs: this.nowMs + delayMs, run };
+    this.#waiting.push(timer);
+    return {
+      cancel: () => {
+        this.#waiting = this.#waiting.filter((other) => other !== timer);
+      },
+    };
   }
 
   pass(ms: number): void {
@@ -164,6 +172,45 @@ describe('time', () => {
     host.behaviorOf(replica).receive('news', from('client'));
     pass(20);
     expect(told()).toEqual([['received news', 'tick', 'tick']]);
+  });
+});
+
+describe('a replica that has settled', () => {
+  const protocol = encodeReplicaMessage({ type: 'protocol', group: 0, epoch: 1, wire: 0 });
+  const position = { group: 0, epoch: 1, reign: 1 as Reign, index: 1 as LogIndex };
+  const hash = encodeReplicaMessage({ type: 'state-hash', ...position, hash: '0', origin: undefined });
+
+  /** The first replica is active, and settles with the message. */
+  function settledBy(wire: unknown, groups = 1) {
+    const scene = hostOf(groups, () => 0);
+    const [replica] = scene.replicas as [Noting];
+    scene.pass(15);
+    replica.isSettled = true;
+    scene.told();
+    scene.timers.fired = 0;
+    scene.host.behaviorOf(replica).receive(wire, from('b'));
+    return { ...scene, atOnce: replica.take().slice(1) };
+  }
+
+  test.each([
+    ['of its protocol', protocol],
+    ['with a hash', hash],
+  ])('gets its tick with a message %s, and no timer follows', (_, wire) => {
+    const { atOnce, pass, timers } = settledBy(wire);
+    pass(50);
+    expect([atOnce, timers.fired]).toEqual([['tick', 'publish'], 0]);
+  });
+
+  test('gets one later tick after any other message, which may have begun some work', () => {
+    const { atOnce, pass, timers, told } = settledBy('news');
+    pass(50);
+    expect([atOnce, told(), timers.fired]).toEqual([[], [['tick', 'publish']], 1]);
+  });
+
+  test('does not end the ticks of the others', () => {
+    const { pass, told } = settledBy(protocol, 2);
+    pass(20);
+    expect(told()).toEqual([[], ['tick', 'tick']]);
   });
 });
 

@@ -100,6 +100,18 @@ export class Replica implements PartsReplica {
     return !isAwaited && this.#parts.epochs.isIdle && this.#parts.upgrade.isIdle;
   }
 
+  /**
+   * Whether the replica is idle and has applied all that is committed. A custom protocol never counts, because it may rest
+   * while one of its writes is pending, and need ticks again afterwards.
+   */
+  get isSettled(): boolean {
+    const { run } = this.#parts.epochs;
+    if (!isBuiltInAlgorithm(run.epoch.algorithm)) return false;
+    const { rests, commitIndex } = run.status();
+    if (rests !== true || !this.isIdle) return false;
+    return this.applyQueue.isReadable && this.#options.state.appliedIndex >= commitIndex;
+  }
+
   /** Whether the replica has a vote and knows no leader. */
   get isLeaderless(): boolean {
     const { votingRole } = this.#parts.epochs.run;
