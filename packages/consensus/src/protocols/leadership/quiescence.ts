@@ -6,8 +6,8 @@
  * the leader stops its heartbeats too. A follower that missed the announcement stands for election after a while; the
  * others do not help it, and by asking it wakes them and the leader.
  *
- * A leader usually waits an election timeout for further calls. In one process it does not wait after a lone call, which is
- * one that follows a heartbeat without any.
+ * A leader usually waits an election timeout for further calls. In one process it waits only a heartbeat, and not at all
+ * after a lone call, which is one that follows a heartbeat without any.
  *
  * Safety does not depend on any of this. Elections are decided as always, and the lease is not extended by silence
  * (`leader-lease.ts`).
@@ -37,9 +37,17 @@ interface Moment {
 }
 
 /** To be called for a write or a read, before it wakes the leader. */
-export function noteCall(quiescence: Quiescence, { nowMs, options }: Moment): void {
-  const isLone = options.sparesFollowers === true && nowMs - quiescence.activeAtMs >= options.heartbeatMs;
-  quiescence.loneCallAtMs = isLone && detectsSilenceInTime(options) ? nowMs : undefined;
+export function noteCall(quiescence: Quiescence, moment: Moment): void {
+  quiescence.loneCallAtMs = haveCallsPaused(quiescence, moment) ? moment.nowMs : undefined;
+}
+
+/** Whether a heartbeat has passed without a call, in a group that may quiesce early. */
+function haveCallsPaused({ activeAtMs }: Quiescence, { nowMs, options }: Moment): boolean {
+  return (
+    options.sparesFollowers === true &&
+    nowMs - activeAtMs >= options.heartbeatMs &&
+    detectsSilenceInTime(options)
+  );
 }
 
 /**
@@ -52,12 +60,10 @@ function detectsSilenceInTime({ heartbeatMs, electionTimeoutMs }: ProtocolOption
 }
 
 /** Whether no call is expected soon. @param isServed whether no read and no transfer is pending */
-export function isIdle(
-  { activeAtMs, loneCallAtMs }: Quiescence,
-  { nowMs, options }: Moment,
-  isServed: boolean,
-): boolean {
-  return (isServed && activeAtMs === loneCallAtMs) || nowMs - activeAtMs >= options.electionTimeoutMs[0];
+export function isIdle(quiescence: Quiescence, moment: Moment, isServed: boolean): boolean {
+  const { activeAtMs, loneCallAtMs } = quiescence;
+  if (isServed && (activeAtMs === loneCallAtMs || haveCallsPaused(quiescence, moment))) return true;
+  return moment.nowMs - activeAtMs >= moment.options.electionTimeoutMs[0];
 }
 
 /** For a leader that has committed everything: whether to send a round before the heartbeat, to quiesce sooner. */

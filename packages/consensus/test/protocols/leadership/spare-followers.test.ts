@@ -141,6 +141,17 @@ describe.each(protocols)('$name', (protocol) => {
     expect(resting()).toEqual([false, false, false]);
   });
 
+  test.each([true, false])(
+    'after two writes, the group quiesces within two heartbeats: %s',
+    (sparesFollowers) => {
+      const cluster = streaming({ sparesFollowers, quiesces: true });
+      cluster.run(500);
+      write(cluster, 2);
+      cluster.run(120);
+      for (const node of cluster.members) expect(cluster.status(node).rests).toBe(sparesFollowers);
+    },
+  );
+
   test('followers keep their timers while a lone read is unconfirmed', () => {
     const cluster = streaming({ quiesces: true });
     cluster.run(500);
