@@ -21,6 +21,8 @@ export const featureShares = {
   longLocks: 0.15,
   /** Several processes repeat calls with idempotency keys. */
   keyedCalls: 0.4,
+  /** In a directory, first openings wait for no lease. The other seeds set `takeOverLock`, which rules that out. */
+  earlyElections: 0.7,
 };
 
 export const slowWorkWeights = { none: 5, handlers: 1, statements: 1, commands: 1 };

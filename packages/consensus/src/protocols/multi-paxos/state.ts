@@ -5,7 +5,7 @@
  */
 import { CodedError, invariant, type NodeId, type Random, seededRandom } from '@quorate/core';
 import { type ElectionBackOff, newElectionBackOff } from '../leadership/election-back-off.ts';
-import type { LeaderLease } from '../leadership/leader-lease.ts';
+import { type BuiltInOptions, type LeaderLease, leaderHeardAtStartMs } from '../leadership/leader-lease.ts';
 import type { LeadershipTransfer } from '../leadership/leadership-transfer.ts';
 import type { LateMessages } from '../leadership/peer-down-notices.ts';
 import type { PendingGrant } from '../leadership/pending-grant.ts';
@@ -164,7 +164,7 @@ export interface MultiPaxosState {
 
 /** @throws CodedError `ERR_LOG_CORRUPT` if what was recovered cannot have been written by this protocol */
 export function startState(
-  options: ProtocolOptions,
+  options: BuiltInOptions,
   recovered: RecoveredState,
   nowMs: number,
 ): MultiPaxosState {
@@ -193,7 +193,7 @@ export function startState(
     catchUpMark: 0,
     snapshotOffers: new Map(),
     leader: undefined,
-    leaderHeardMs: nowMs,
+    leaderHeardMs: leaderHeardAtStartMs(options, nowMs),
     lateMessages: new Map(),
     isQuiesced: false,
     isSealed: false,

@@ -11,7 +11,14 @@ import { assumeLeadership } from './leader.ts';
 import type { Term } from './log.ts';
 import type { PreVoteReply, PreVoteRequest, TimeoutNow, VoteReply, VoteRequest } from './message.ts';
 import { becomeCandidate, becomePreCandidate } from './role-change.ts';
-import { type Campaigner, type Effects, knownLeader, type RaftState, resetElectionTimer } from './state.ts';
+import {
+  askAgainAtMs,
+  type Campaigner,
+  type Effects,
+  knownLeader,
+  type RaftState,
+  resetElectionTimer,
+} from './state.ts';
 
 /** Starts with pre-votes, so that a server which cannot win does not raise anybody's term. */
 export function campaign(state: RaftState, effects: Effects): void {
@@ -48,7 +55,7 @@ export function mayCampaign(state: RaftState): boolean {
 
 /** Asks those again who have not answered, for requests and answers get lost. */
 export function askAgain(state: RaftState, campaigner: Campaigner, effects: Effects): void {
-  campaigner.askAgainAtMs = state.nowMs + state.options.heartbeatMs;
+  campaigner.askAgainAtMs = askAgainAtMs(state, campaigner.name);
   const isOwnVoteDurable = state.durability.durableTerm === state.currentTerm;
   if (campaigner.name === 'candidate' && !isOwnVoteDurable) return;
   const message = campaigner.name === 'candidate' ? voteRequest(state, campaigner) : preVoteRequest(state);

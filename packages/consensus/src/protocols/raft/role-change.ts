@@ -10,7 +10,14 @@ import { majoritySize } from '../quorum/majority.ts';
 import type { Term } from './log.ts';
 import { newProgress, type Progress } from './progress.ts';
 import { checkTransition, type RoleEvent } from './role-table.ts';
-import { type Campaigner, type Effects, type Leader, type RaftState, resetElectionTimer } from './state.ts';
+import {
+  askAgainAtMs,
+  type Campaigner,
+  type Effects,
+  type Leader,
+  type RaftState,
+  resetElectionTimer,
+} from './state.ts';
 
 type ReasonToFollow = Extract<
   RoleEvent,
@@ -103,7 +110,7 @@ function campaignAs(
     grantedBy: new Set(grantedBy),
     answeredBy: new Set(),
     transferredFrom,
-    askAgainAtMs: state.nowMs + state.options.heartbeatMs,
+    askAgainAtMs: askAgainAtMs(state, name),
     insistsUntilMs: state.nowMs,
   };
   state.role = campaigner;

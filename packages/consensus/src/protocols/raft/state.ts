@@ -3,7 +3,7 @@
  */
 import { assertNever, invariant, type NodeId, type Random, seededRandom } from '@quorate/core';
 import { type ElectionBackOff, newElectionBackOff } from '../leadership/election-back-off.ts';
-import type { LeaderLease } from '../leadership/leader-lease.ts';
+import { type BuiltInOptions, type LeaderLease, leaderHeardAtStartMs } from '../leadership/leader-lease.ts';
 import type { LeadershipTransfer } from '../leadership/leadership-transfer.ts';
 import type { LateMessages } from '../leadership/peer-down-notices.ts';
 import type { Quiescence } from '../leadership/quiescence.ts';
@@ -84,6 +84,8 @@ export interface RaftState {
   leaderHeardMs: number;
   /** The term of that leader; after a start, the newest that it can have been. */
   leaderHeardTerm: Term;
+  /** After an unbound start, the peers may still be opening until then, and miss what is sent to them. */
+  readonly peersOpenByMs: number;
   readonly lateMessages: LateMessages;
   readonly electionBackOff: ElectionBackOff;
   nowMs: number;
@@ -96,7 +98,7 @@ export interface RaftState {
 /** Pushed to by every handler, in the order in which things shall happen. */
 export type Effects = Effect<RaftMessage>[];
 
-export function start(options: ProtocolOptions, recovered: RecoveredState, nowMs: number): RaftState {
+export function start(options: BuiltInOptions, recovered: RecoveredState, nowMs: number): RaftState {
   const { members, self } = options;
   invariant(members.includes(self), 'a server is one of the members');
   const snapshot = { index: recovered.snapshot.index, term: recovered.snapshot.reign };
@@ -118,10 +120,9 @@ export function start(options: ProtocolOptions, recovered: RecoveredState, nowMs
     role: { name: 'follower', leader: undefined, isQuiesced: false },
     // Alone there is nobody to wait for.
     electionDueMs: members.length === 1 ? nowMs : nowMs + (options.firstTurnMs ?? 0),
-    // Before the restart this server may just have heard a leader that counts on it: see
-    // `leadership/leader-lease.ts`.
-    leaderHeardMs: nowMs,
+    leaderHeardMs: leaderHeardAtStartMs(options, nowMs),
     leaderHeardTerm: currentTerm,
+    peersOpenByMs: options.isUnbound === true ? nowMs + options.electionTimeoutMs[1] : nowMs,
     lateMessages: new Map(),
     electionBackOff: newElectionBackOff(backOffDoublingsMax),
     nowMs,
@@ -150,6 +151,11 @@ export function foundingHardState({ appointed, reign }: Founding): Uint8Array {
 export function resetElectionTimer(state: RaftState): void {
   const [min, max] = state.options.electionTimeoutMs;
   state.electionDueMs = state.nowMs + min + state.random.next() * (max - min);
+}
+
+/** When a campaigner repeats the requests that it sends now. While the peers open, pre-votes go out at every tick. */
+export function askAgainAtMs({ nowMs, peersOpenByMs, options }: RaftState, name: Campaigner['name']): number {
+  return name === 'pre-candidate' && nowMs < peersOpenByMs ? nowMs : nowMs + options.heartbeatMs;
 }
 
 /** Commits up to `index` and says so; nothing happens when that is no news. */

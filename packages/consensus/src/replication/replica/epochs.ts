@@ -36,8 +36,9 @@ export interface StartProtocolOptions {
   readonly protocol: Protocol<unknown, unknown>;
   readonly recovered: RecoveredState;
   readonly isAppointed: boolean;
-  /** As the protocol's own option. */
+  /** These two as the protocol's own options. */
   readonly firstTurnMs?: number;
+  readonly isUnbound?: boolean;
 }
 
 export interface EpochsParts {

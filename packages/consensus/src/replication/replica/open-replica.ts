@@ -32,6 +32,7 @@ import { isMismatch } from '../../format/mismatch.ts';
 import { describeGroup, replicaActorName } from '../../format/names.ts';
 import type { ReplicaTuning } from '../../format/tuning.ts';
 import { groupsMax } from '../../format/tuning.ts';
+import type { BuiltInOptions } from '../../protocols/leadership/leader-lease.ts';
 import { learnerOn } from '../../protocols/learner/learner.ts';
 import type { LogIndex, Protocol, RecoveredState, Reign } from '../../protocols/protocol.ts';
 import { createsSql, tellingOfThrows, thrownBy } from '../state/app-machine.ts';
@@ -49,6 +50,7 @@ import {
 } from './custom/protocol-failure.ts';
 import { obstacleToSwap, type TrialPlan } from './custom/protocol-trial.ts';
 import { Epochs, type StartProtocolOptions } from './epochs.ts';
+import type { FirstOpenings } from './first-openings.ts';
 import { NodeBudgets } from './node-budgets.ts';
 import { withHeldEntries } from './pages/held-entries.ts';
 import type { ReplicaExtras } from './parts.ts';
@@ -78,6 +80,8 @@ export interface SharedReplicaOptions {
   readonly levelMax?: number | undefined;
   readonly nodeVersion?: string | undefined;
   readonly acceptReplayedState?: boolean | undefined;
+  /** Set if the node is unbound: see the option of `openNode`. */
+  readonly firstOpenings?: FirstOpenings<number> | undefined;
   readonly saving: Saving | undefined;
   readonly clockComparison?: ReplicaExtras['clockComparison'];
   readonly memory?: ReplicaExtras['memory'];
@@ -130,6 +134,7 @@ export async function openReplica(
   const { log, diskId, snapshots } = options.store;
   const warn = (message: string, error: unknown): void =>
     context.log.warn(withGroupName(message, options), error === undefined ? {} : { error: messageOf(error) });
+  const isFirstOpening = options.firstOpenings?.begin(group) === true;
   const found = recoverEpochRecord(log.recovered, group);
   const latest = found ?? options.firstRecord;
   requireKnownLevel(latest.epoch.level);
@@ -176,9 +181,10 @@ export async function openReplica(
   const isAppointed = isFounding && epoch.designatedLeader === node;
   const startProtocol = (start: StartProtocolOptions): unknown => startIn(context, options, start);
   const { members } = epoch;
-  const hasFirstTurn = options.isOneOfMany && members.includes(node) && !isFounding;
+  const isUnbound = isFirstOpening && isBuiltInAlgorithm(epoch.algorithm);
+  const hasFirstTurn = (options.isOneOfMany || isUnbound) && members.includes(node) && !isFounding;
   const firstTurn = hasFirstTurn
-    ? { firstTurnMs: firstTurnMs({ group, self: node, members }, tuning.electionTimeoutMs) }
+    ? { firstTurnMs: firstTurnMs({ group, self: node, members }, turnTimesOf(options, isUnbound)), isUnbound }
     : {};
   const held =
     state.pages === undefined
@@ -423,36 +429,45 @@ function protocolOptionsOf(
 function startIn(
   context: ActorContext,
   { tuning }: OpenReplicaOptions,
-  { epoch, protocol, recovered, isAppointed, firstTurnMs }: StartProtocolOptions,
+  { epoch, protocol, recovered, isAppointed, firstTurnMs, isUnbound }: StartProtocolOptions,
   self = context.node,
 ): unknown {
-  return protocol.start(
-    {
-      ...protocolOptionsOf(epoch, tuning),
-      self,
-      seed: context.random.below(2 ** 32),
-      isAppointed,
-      ...(firstTurnMs === undefined ? {} : { firstTurnMs }),
-    },
-    recovered,
-    context.clock.nowMs(),
-  );
+  const options: BuiltInOptions = {
+    ...protocolOptionsOf(epoch, tuning),
+    self,
+    seed: context.random.below(2 ** 32),
+    isAppointed,
+    ...(firstTurnMs === undefined ? {} : { firstTurnMs }),
+    ...(isUnbound === true && { isUnbound }),
+  };
+  return protocol.start(options, recovered, context.clock.nowMs());
 }
 
 /**
- * When a member of one of many groups first campaigns after a start, unless it hears a leader before: each group
+ * The members stand far apart even if they are unbound, because nodes open at different times, and closer turns would
+ * collide. A single group has no leads to spread, so its second member stands as soon as a random timeout could end.
+ */
+function turnTimesOf({ tuning, isOneOfMany }: OpenReplicaOptions, isUnbound: boolean): TurnTimes {
+  const [minMs, maxMs] = tuning.electionTimeoutMs;
+  return [isUnbound ? 0 : minMs, isOneOfMany ? maxMs : minMs];
+}
+
+type TurnTimes = readonly [earliestMs: number, apartMs: number];
+
+/**
+ * When a member that is unbound, or of one of many groups, first campaigns after a start, unless it hears a leader before: each group
  * at another time, and the members of a group one after the other. Which member is the first depends on the number of
  * the group, so that all nodes come to lead equally many groups.
  * @returns milliseconds from the start of this member on
  */
 export function firstTurnMs(
   member: { readonly group: number; readonly self: NodeId; readonly members: readonly NodeId[] },
-  [minMs, maxMs]: readonly [min: number, max: number],
+  [earliestMs, apartMs]: TurnTimes,
 ): number {
   const { group, self, members } = member;
   const rank = (members.indexOf(self) + members.length - (group % members.length)) % members.length;
   // The numbers of named groups begin at `groupsMax`.
-  return minMs + (group % groupsMax) * electionMs + rank * maxMs;
+  return earliestMs + (group % groupsMax) * electionMs + rank * apartMs;
 }
 
 /** About how long an election keeps a machine busy: the first elections of two groups are this far apart. */

@@ -31,6 +31,8 @@ export interface LockedStorage {
   /** The storage with its real path, which no later change of a symbolic link can redirect. */
   readonly storage: CheckedOptions['storage'];
   readonly identity: ClusterIdentity;
+  /** Whether the threads of all earlier holders are known to have ended. */
+  readonly haveHoldersEnded: boolean;
   readonly release: () => Promise<void>;
   /**
    * For a start that failed: removes what was written for the cluster, unless a node has data already, and releases.
@@ -49,7 +51,14 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
   const wanted = newIdentity(options, platform.randomUuid());
   const nothing = async (): Promise<void> => undefined;
   if (storage === 'memory')
-    return { storage, identity: wanted, release: nothing, abandon: nothing, warnings: [] };
+    return {
+      storage,
+      identity: wanted,
+      haveHoldersEnded: true,
+      release: nothing,
+      abandon: nothing,
+      warnings: [],
+    };
   requireSync(storage.directory);
   const { takeOverLock = false } = storage;
   const { fileSystem } = platform;
@@ -102,6 +111,8 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
     return {
       storage: { ...storage, directory, ...(traceDirectory === undefined ? {} : { traceDirectory }) },
       identity,
+      // The option counts even without a warning, because the holder that was forced out may be the one before the last.
+      haveHoldersEnded: !takeOverLock && lock.warning === undefined,
       release,
       abandon: () => withdraw().finally(release),
       warnings,

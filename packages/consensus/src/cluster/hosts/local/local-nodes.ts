@@ -7,6 +7,7 @@ import type { GuestVersions } from '../../../format/guest-versions.ts';
 import type { ReplicaStatus } from '../../../format/message.ts';
 import type { Addresses } from '../../../format/roster.ts';
 import { platformOf } from '../../../platform/platform.ts';
+import { FirstOpenings } from '../../../replication/replica/first-openings.ts';
 import type { FaultsParts } from '../../app/faults.ts';
 import type { Change, Host, HostView } from '../../app/host.ts';
 import { ServiceMemories } from '../../app/service-memories.ts';
@@ -57,6 +58,7 @@ export class LocalNodes extends ThreadHost<LocalNodesParts> implements Host {
   protected readonly restarts: NodeRestarts;
   /** Undefined without addresses. */
   readonly #members: OwnMembers | undefined;
+  readonly #firstOpenings = new FirstOpenings<NodeId>();
   #ending: Promise<void> | undefined;
 
   /** Starts the threads, which have no data until {@link open}. If that fails, the directory is released. */
@@ -293,7 +295,8 @@ export class LocalNodes extends ThreadHost<LocalNodesParts> implements Host {
   }
 
   async #openReplicas(node: NodeId): Promise<void> {
-    const { app, options, sharing } = this.parts;
+    const { app, locked, options, sharing } = this.parts;
+    const isFirstLife = this.#firstOpenings.begin(node);
     const argument = nodeArgument(node, this.identity, options, epochsOf(app.clients.started));
     const actor = new URL('../../../node/node-actor.js', import.meta.url);
     await this.spawnNode(node, actor, {
@@ -301,6 +304,7 @@ export class LocalNodes extends ThreadHost<LocalNodesParts> implements Host {
       network: this.#members?.networkOf(node),
       guestSocket: sharing?.newSocket(node),
       isStarting: this.#saving.isStarting,
+      isUnbound: isFirstLife && locked.haveHoldersEnded && options.network === undefined,
       acceptReplayedState: options.acceptReplayedState,
       // Below the limit of the start, so that a module that does not load is reported as the cause.
       loadUntilMs: app.clock.wallMs() + 0.9 * options.startTimeoutMs,
