@@ -3,8 +3,9 @@ import type { NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ElectionTurns, electionsAtOnce } from '../../src/node/election-turns.ts';
+import type { BuiltInOptions } from '../../src/protocols/leadership/leader-lease.ts';
 import { multiPaxos } from '../../src/protocols/multi-paxos/multi-paxos.ts';
-import type { Effect, LogIndex, Protocol, ProtocolOptions, Reign } from '../../src/protocols/protocol.ts';
+import type { Effect, LogIndex, Protocol, Reign } from '../../src/protocols/protocol.ts';
 import { raft } from '../../src/protocols/raft/raft.ts';
 import { firstTurnMs } from '../../src/replication/replica/open-replica.ts';
 
@@ -35,11 +36,9 @@ describe('the first turn', () => {
     );
   });
 
-  test.each([
-    ['raft', raft as Protocol<unknown, unknown>],
-    ['multi-paxos', multiPaxos as Protocol<unknown, unknown>],
-  ])('is kept to the millisecond by %s', (_, protocol) => {
-    const options: ProtocolOptions = {
+  /** Starts a member at 1,000 ms. @returns a function that gives it a tick, and counts what it sends */
+  function started(protocol: Protocol<unknown, unknown>, own: Partial<BuiltInOptions>) {
+    const options: BuiltInOptions = {
       self: 'b' as NodeId,
       members,
       electionTimeoutMs: timeouts,
@@ -48,7 +47,7 @@ describe('the first turn', () => {
       appendsInFlightMax: 4,
       uncommittedBytesMax: 1_024,
       seed: 1,
-      firstTurnMs: 777,
+      ...own,
     };
     const blank = {
       hardState: undefined,
@@ -56,13 +55,36 @@ describe('the first turn', () => {
       entries: [],
     };
     const state = protocol.start(options, blank, 1_000);
-    const said = (nowMs: number): number => {
+    return (nowMs: number): number => {
       const effects: Effect<unknown>[] = [];
       protocol.step(state, { type: 'tick' }, nowMs, effects);
       return effects.filter(({ type }) => type === 'send').length;
     };
+  }
+
+  const protocols = [
+    ['raft', raft as Protocol<unknown, unknown>],
+    ['multi-paxos', multiPaxos as Protocol<unknown, unknown>],
+  ] as const;
+
+  test.each(protocols)('is kept to the millisecond by %s', (_, protocol) => {
+    const said = started(protocol, { firstTurnMs: 777 });
     expect(said(1_776)).toBe(0);
     expect(said(1_777)).toBe(2);
+  });
+
+  test.each(protocols)(
+    'of an unbound member of %s asks at every tick while its peers open',
+    (_, protocol) => {
+      expect([1_010, 1_020, 1_030].map(started(protocol, { firstTurnMs: 0, isUnbound: true }))).toEqual([
+        2, 2, 2,
+      ]);
+    },
+  );
+
+  test('of an unbound member of Raft asks once per heartbeat when its peers have had time to open', () => {
+    const said = started(protocols[0][1], { firstTurnMs: 0, isUnbound: true });
+    expect([1_300, 1_310, 1_350].map(said)).toEqual([2, 0, 2]);
   });
 });
 

@@ -6,8 +6,10 @@ import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { ProtocolCluster } from '../../../src/protocols/conformance/cluster.ts';
 import {
+  type BuiltInOptions,
   endLease,
   holdsLease,
+  leaderHeardAtStartMs,
   newLease,
   noteRoundSent,
   renewLease,
@@ -140,4 +142,12 @@ describe.each(protocols)('the argument, in $name', (protocol) => {
     for (const id of ['n2', 'n3']) cluster.input(id, { type: 'peer-down', peer: 'n1' as NodeId });
     expect(cluster.runUntil(() => cluster.leader() !== undefined, leaseMs)).toBe(true);
   });
+});
+
+test.each([
+  { options: {}, sticks: true },
+  { options: { isUnbound: true }, sticks: false },
+])('a member that has just started with $options sticks to a leader: $sticks', ({ options, sticks }) => {
+  const leaderHeardMs = leaderHeardAtStartMs(options as BuiltInOptions, 1_000);
+  expect(sticksToLeader({ leaderHeardMs, nowMs: 1_000, electionTimeoutMinMs: 150 })).toBe(sticks);
 });
