@@ -16,7 +16,7 @@ afterEach(putAllBack);
 const stateMachine = new URL('simulated:ledger');
 const ownProtocol = new URL('simulated:protocol');
 const all = ['a', 'b', 'c'];
-const begin = 'consensus/src/replication/replica/first-openings.ts#FirstOpenings#begin';
+const begin = 'consensus/src/format/first-openings.ts#FirstOpenings#begin';
 
 class Site {
   readonly world = new World({ seed: 1 });

@@ -26,6 +26,7 @@ import {
   isBuiltInAlgorithm,
   recoverEpochRecord,
 } from '../../format/epoch.ts';
+import type { FirstOpenings } from '../../format/first-openings.ts';
 import { requireKnownLevel } from '../../format/level.ts';
 import type { EpochChange } from '../../format/message.ts';
 import { isMismatch } from '../../format/mismatch.ts';
@@ -50,7 +51,6 @@ import {
 } from './custom/protocol-failure.ts';
 import { obstacleToSwap, type TrialPlan } from './custom/protocol-trial.ts';
 import { Epochs, type StartProtocolOptions } from './epochs.ts';
-import type { FirstOpenings } from './first-openings.ts';
 import { NodeBudgets } from './node-budgets.ts';
 import { withHeldEntries } from './pages/held-entries.ts';
 import type { ReplicaExtras } from './parts.ts';
