@@ -179,6 +179,11 @@ export class Client {
     return this.#statusWatch.serving(signal);
   }
 
+  /** @internal Like {@link serving}, but also waits until the leader reports that it is not loading handlers. */
+  loaded(signal: AbortSignal): Promise<void> {
+    return this.#statusWatch.loaded(signal);
+  }
+
   /**
    * Ends the current epoch, and resolves with the number of the next one when that has begun.
    * @throws CodedError

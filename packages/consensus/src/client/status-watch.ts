@@ -193,8 +193,10 @@ export class StatusWatch {
     else this.#unapplied.set(node, { index: commitIndex, sinceMs: nowMs, heardAtMs: nowMs });
   }
 
-  /** Names the entry that keeps the leader from answering. A replica that has stopped reporting does not count. */
+  /** Names the loading or the entry that keeps the leader from answering. An entry counts only while the leader reports it. */
   backlog(): string | undefined {
+    if (this.#leaderStatus?.isLoading === true)
+      return `${this.#view.leader} is still loading the actors' module in its handler thread`;
     const node = this.#view.elected?.node ?? this.#view.nodes[0];
     const [unapplied, status] =
       node === undefined ? [] : [this.#unapplied.get(node), this.#view.statuses().get(node)];
@@ -204,6 +206,13 @@ export class StatusWatch {
     const isConfirmed = heardAtMs > sinceMs && nowMs - heardAtMs < 2 * renewWatchMs;
     if (!isConfirmed || nowMs - sinceMs < renewWatchMs) return undefined;
     return `${node} ${describeUnapplied(`entry ${status.appliedIndex + 1}`, nowMs - sinceMs)}`;
+  }
+
+  /** What the leader has reported of itself. A follower may have named it before that. */
+  get #leaderStatus(): ReplicaStatus | undefined {
+    const { leader } = this.#view;
+    const status = leader === undefined ? undefined : this.#view.statuses().get(leader);
+    return status?.role === 'leader' ? status : undefined;
   }
 
   /** The nodes that cannot answer, each with its reason. */
@@ -266,9 +275,18 @@ export class StatusWatch {
     });
   }
 
-  async serving(signal: AbortSignal): Promise<void> {
+  serving(signal: AbortSignal): Promise<void> {
+    return this.#awaitUnlessFailed(() => this.#isLedIn(0), signal);
+  }
+
+  loaded(signal: AbortSignal): Promise<void> {
+    const isLoaded = (): boolean => this.#leaderStatus !== undefined && this.#leaderStatus.isLoading !== true;
+    return this.#awaitUnlessFailed(isLoaded, signal);
+  }
+
+  async #awaitUnlessFailed(isFulfilled: () => boolean, signal: AbortSignal): Promise<void> {
     await this.#await({
-      isFulfilled: () => this.#isLedIn(0) || this.#majorityFailure() !== undefined,
+      isFulfilled: () => isFulfilled() || this.#majorityFailure() !== undefined,
       timeoutError: () => this.#noLeaderError(),
       deadlineMs: Number.POSITIVE_INFINITY,
       signal,

@@ -37,6 +37,12 @@ export const noQueries = encodeValue([]);
 /** The length of an error's text, which may come from the app. */
 const messageLengthMax = 4_096;
 
+/**
+ * Stands for `isLoading` in the place of a status's `snapshotBytes`. Releases up to 0.4.0 would reject a further field,
+ * and they use this one only from nodes that are joining, which do not lead.
+ */
+const loadingMark = Number.MAX_SAFE_INTEGER;
+
 const roles = ['follower', 'candidate', 'leader', 'learner', 'failed', 'absent', 'removed'] as const;
 const count = integer();
 const index = integer<LogIndex>();
@@ -198,7 +204,7 @@ export function encodeClientMessage(message: ClientMessage): unknown[] {
         told.position,
         told.mailboxDepth,
         failure === undefined ? null : [failure.code, encodableText(failure.message, messageLengthMax)],
-        told.snapshotBytes ?? null,
+        told.isLoading === true ? loadingMark : (told.snapshotBytes ?? null),
       ];
     }
     default:
@@ -368,7 +374,9 @@ export function decodeClientMessage(wire: unknown): ClientMessage {
         position,
         mailboxDepth,
         failure,
-        ...(snapshotBytes === undefined ? {} : { snapshotBytes }),
+        ...(snapshotBytes === loadingMark
+          ? { isLoading: true }
+          : snapshotBytes !== undefined && { snapshotBytes }),
       };
       return { type: 'status', status };
     }

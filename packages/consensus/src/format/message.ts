@@ -208,6 +208,8 @@ export interface ReplicaStatus {
   readonly mailboxDepth: number;
   /** How much of a snapshot it has received, while it is receiving one. A state on disk adds what it has unpacked. */
   readonly snapshotBytes?: number | undefined;
+  /** Set by a leader whose calls have to wait until a thread has loaded the handlers of durable actors. */
+  readonly isLoading?: boolean | undefined;
   /** Why it failed, when it did. */
   readonly failure: { readonly code: ErrorCode; readonly message: string } | undefined;
 }

@@ -110,5 +110,9 @@ export const clientMessages: Samples<ClientMessage> = {
   closed: [{ request: 7 }],
   answers: [{ request: 7, index: 90, answers: payload }],
   refused: [{ request: 7, code: 'ERR_NOT_LEADER', message: 'no', leader: 'c', isFinal: false }],
-  status: [{ status }, { status: { ...status, leader: undefined, failure: undefined } }],
+  status: [
+    { status },
+    { status: { ...status, leader: undefined, failure: undefined } },
+    { status: { ...status, role: 'leader', leader: 'a', failure: undefined, isLoading: true } },
+  ],
 };

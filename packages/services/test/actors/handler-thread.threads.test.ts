@@ -63,8 +63,9 @@ test('the default deadline of opening does not count the loading of the module',
   writeFileSync(
     module,
     `${source}
-    import { isMainThread } from 'node:worker_threads';
-    if (!isMainThread) await new Promise((resolve) => setTimeout(resolve, 5_500));`,
+    import { isMainThread, workerData } from 'node:worker_threads';
+    const isHandlerThread = workerData?.answers !== undefined;
+    if (!isMainThread && !isHandlerThread) await new Promise((resolve) => setTimeout(resolve, 5_500));`,
   );
   await using cluster = await Cluster.start({
     nodes: 1,

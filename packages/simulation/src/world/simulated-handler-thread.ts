@@ -8,6 +8,7 @@ import {
   type Platform,
   serveHandlers,
 } from '@quorate/consensus/internal';
+import { pause } from '@quorate/core/internal';
 import type { SimulatedThread } from './simulated-thread.ts';
 
 const loadMsMax = 100;
@@ -21,13 +22,16 @@ export function simulateHandlerThread(
   { received }: HandlerThreadEvents,
 ): HandlerThread {
   const progress = newProgress();
+  const { handlerLoadMs } = thread.kernel.world;
+  const takeLoadTime = (): Promise<void> =>
+    handlerLoadMs === undefined ? thread.takeTime(loadMsMax) : pause(thread, handlerLoadMs);
   let answer: unknown;
   const receive = serveHandlers({
     nowMs: () => thread.nowMs(),
     mark: (task, handler) => thread.output(() => markProgress(progress, task, handler)),
     progress,
     takeAnswer: () => answer,
-    loadModule: (url) => thread.takeTime(loadMsMax).then(() => loadModule(url)),
+    loadModule: (url) => takeLoadTime().then(() => loadModule(url)),
     post(message) {
       const copy = structuredClone(message);
       // A simulated thread cannot block, so its node answers at once.

@@ -36,6 +36,7 @@ export function installPlatform(thread: SimulatedThread, { modules, ...own }: Pr
         .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     onStatement: (text) => thread.spend(kernel.world.statementMs(text)),
     cacheBytes: kernel.world.cacheBytes,
+    loadsHandlersAhead: kernel.world.handlerLoadMs !== undefined,
     loadModule: loaderOf(thread, modules),
     runAside: (order) => simulateAside(thread, platform, order),
 

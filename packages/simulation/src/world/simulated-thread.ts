@@ -16,6 +16,7 @@ export interface Surroundings extends SocketsParts {
   readonly postgres: SimulatedPostgres;
   readonly disksHaveSize: boolean;
   readonly cacheBytes: number | undefined;
+  readonly handlerLoadMs: number | undefined;
   statementMs(text: string): number;
 }
 

@@ -31,6 +31,11 @@ export class World {
   disksHaveSize = false;
   /** For the threads that start from now on. See `Platform.cacheBytes`. */
   cacheBytes: number | undefined;
+  /**
+   * How long a handler thread takes to load a module, for the threads that start from now on. Setting it also turns on
+   * `Platform.loadsHandlersAhead`, which is otherwise off so that stored seeds keep their timing.
+   */
+  handlerLoadMs: number | undefined;
   /** How long an SQL statement takes in the thread of a node. */
   statementMs: (text: string) => number = () => 0;
   /** Called after every step. Returns what does not hold. */

@@ -23,6 +23,8 @@ export const featureShares = {
   keyedCalls: 0.4,
   /** In a directory, first openings wait for no lease. The other seeds set `takeOverLock`, which rules that out. */
   earlyElections: 0.7,
+  /** Leaders load the handlers ahead, and the opening of durable actors waits for that, as on real threads. */
+  loadsAhead: 0.8,
 };
 
 export const slowWorkWeights = { none: 5, handlers: 1, statements: 1, commands: 1 };

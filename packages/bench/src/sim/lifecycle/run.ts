@@ -50,6 +50,7 @@ export class Run {
     this.world.statementMs = (text) => this.workTime.statementMs(text);
     // A handful of actors fills it, so that they keep leaving the heap.
     this.world.cacheBytes = 2_048;
+    if (plan.features.includes('loadsAhead')) this.world.handlerLoadMs = 50;
     this.clock = this.world.machine('reference').spawn().clock;
   }
 

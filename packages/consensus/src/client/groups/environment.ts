@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { CodedError } from '@quorate/core';
 import { etcdCommandBytesMax } from '../../format/on-etcd.ts';
+import type { CallOptions } from '../waiting-call.ts';
 import type { Capabilities } from './group-source.ts';
 import type { ActorSource, ServiceActors } from './service-actor.ts';
 
@@ -26,6 +27,11 @@ export interface Environment extends Capabilities {
   queryActors?(name: string, query: unknown, options: { readonly signal: AbortSignal }): Promise<unknown>;
   /** The version under which this process has opened a group, and which every further `openGroup` has to use. */
   openedVersionOf?(name: string): number | undefined;
+  /**
+   * Waits until the leader of an opened group of durable actors has loaded their handlers, or has failed to. Like
+   * `openGroup`, it waits for a leader only the first time. The default timeout is that for loading a module.
+   */
+  untilLoaded?(name: string, options: CallOptions): Promise<void>;
   /** Whether members start and fail independently, so that a silent one may still run. Only then is the rest set. */
   readonly hasRemoteMembers: boolean;
   /** The members that run in this process, or in the owner of its shared directory. A client has none. */

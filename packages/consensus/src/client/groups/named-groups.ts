@@ -126,6 +126,8 @@ export class NamedGroups {
   readonly #byNumber = new Map<number, NamedGroup>();
   /** The groups for which `open` has succeeded. */
   readonly #opened = new Set<number>();
+  /** Those for which `untilLoaded` has. */
+  readonly #loaded = new Set<number>();
   /** The version under which each group was opened. `Group.followVersion` may have raised that of its client since. */
   readonly #versions = new Map<number, number>();
 
@@ -179,12 +181,28 @@ export class NamedGroups {
     return queryActors(this.#parts.client(group.number), query, options);
   }
 
+  /** @internal See `Environment.untilLoaded`. */
+  async untilLoaded(name: string, options: CallOptions): Promise<void> {
+    const number = this.numberOf(name);
+    if (number === undefined || this.#loaded.has(number)) return;
+    const client = this.#parts.client(number);
+    const line = `group ${name} exists, but had no leader that was ready for calls in time`;
+    await this.operations.atOnce({ timeoutMs: loadWithinMs, ...options }, (operation) =>
+      operation.wait(
+        () => client.loaded(operation.signal),
+        () => unanswered('ERR_NO_QUORUM', line, client.outages(), { name }),
+      ),
+    );
+    this.#loaded.add(number);
+  }
+
   /** Frees what is kept for a group that was removed. */
   forget(number: number): void {
     const name = this.nameOf(number);
     if (name !== undefined && this.#byName.get(name)?.number === number) this.#byName.delete(name);
     this.#byNumber.delete(number);
     this.#opened.delete(number);
+    this.#loaded.delete(number);
     this.#versions.delete(number);
     this.placed.forget(number);
   }

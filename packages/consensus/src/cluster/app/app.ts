@@ -13,6 +13,7 @@ import type { HandOverStep } from '../../client/groups/service-hand-over.ts';
 import { processServices, type ServiceRegistry } from '../../client/groups/service-registry.ts';
 import { Traffic } from '../../client/traffic.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
+import { platformOf } from '../../platform/platform.ts';
 import { AppModules } from './app-modules.ts';
 import { AppServices } from './app-services.ts';
 import { type Emit, statusEvents } from './cluster-events.ts';
@@ -111,6 +112,9 @@ export class App {
       versionInForceOf: (name, options) => this.connection.named.versionInForceOf(name, options),
       queryActors: (...given) => this.connection.named.queryActors(...given),
       openedVersionOf: (name) => this.connection.named.openedVersionOf(name),
+      ...(platformOf(clock).loadsHandlersAhead && {
+        untilLoaded: (name, options) => this.connection.named.untilLoaded(name, options),
+      }),
     });
   }
 

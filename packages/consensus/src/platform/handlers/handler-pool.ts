@@ -30,6 +30,10 @@ export interface Exchange {
 export interface HandlerThreads {
   /** Loads the module now, because a request is likely. */
   warm(): void;
+  /** Like `warm`, for a replica that leads or is likely to. @param onEnd is called once, and only if `isLoading` is set now */
+  loadAhead(onEnd?: () => void): void;
+  /** Whether a request would have to wait until a thread has loaded the module. */
+  isLoading(): boolean;
   run(exchange: Exchange): void;
   /** Whether a handler that is known to be slow may begin. If it would take the last thread, a spare one starts. */
   admitsSlow(): boolean;
@@ -76,19 +80,24 @@ export class HandlerPool {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #startThread: (events: HandlerThreadEvents) => HandlerThread;
+  readonly #loadsAhead: boolean;
   readonly #modules: Module[] = [];
   /** The oldest first, whose code is the most optimized. */
   #members: Member[] = [];
   readonly #waiting = new Map<Exchange, Module>();
+  readonly #loadListeners = new Map<() => void, Module>();
   #trimTimer: Timer | undefined;
 
+  /** @param loadsAhead see `Platform.loadsHandlersAhead` */
   constructor(
     { clock, log }: { clock: Clock; log: Log },
     startThread: (events: HandlerThreadEvents) => HandlerThread,
+    loadsAhead = true,
   ) {
     this.#clock = clock;
     this.#log = log;
     this.#startThread = startThread;
+    this.#loadsAhead = loadsAhead;
   }
 
   /** Enters the definition in `handlerThreads`, unless it has no handlers for a thread. */
@@ -101,6 +110,11 @@ export class HandlerPool {
     this.#clock.after(warmAfterMs, warm);
     handlerThreads.set(definition, {
       warm,
+      loadAhead: (onEnd) => {
+        if (this.#loadsAhead) warm();
+        if (onEnd !== undefined && this.#isLoading(module)) this.#loadListeners.set(onEnd, module);
+      },
+      isLoading: () => this.#isLoading(module),
       run: (exchange) => {
         this.#waiting.set(exchange, module);
         this.#dispatch();
@@ -111,6 +125,22 @@ export class HandlerPool {
         return this.#members.filter((one) => !one.isHeld && isReady(one, module)).length >= 2;
       },
     });
+  }
+
+  #isLoading(module: Module): boolean {
+    return (
+      this.#loadsAhead &&
+      this.#members.some((one) => one.modules.get(module) === 'loading') &&
+      !this.#members.some((one) => !one.isHeld && isReady(one, module))
+    );
+  }
+
+  #tellLoadListeners(): void {
+    for (const [listener, module] of this.#loadListeners) {
+      if (this.#isLoading(module)) continue;
+      this.#loadListeners.delete(listener);
+      listener();
+    }
   }
 
   #dispatch(): void {
@@ -202,6 +232,7 @@ export class HandlerPool {
     if (failure !== undefined) this.#noteFailure(module, failure);
     if ([...member.modules.values()].includes('failed') && this.#isSpare(member)) this.#remove(member);
     this.#dispatch();
+    this.#tellLoadListeners();
   }
 
   /** @returns whether the thread is still at work */
@@ -235,6 +266,7 @@ export class HandlerPool {
       if (state === 'loading' && task === noTask) this.#noteFailure(module, reason);
     member.exchange?.failed(task, handler, reason);
     this.#dispatch();
+    this.#tellLoadListeners();
   }
 
   #remove(member: Member): void {

@@ -33,6 +33,7 @@ import { isMismatch } from '../../format/mismatch.ts';
 import { describeGroup, replicaActorName } from '../../format/names.ts';
 import type { ReplicaTuning } from '../../format/tuning.ts';
 import { groupsMax } from '../../format/tuning.ts';
+import { handlerThreads } from '../../platform/handlers/handler-pool.ts';
 import type { BuiltInOptions } from '../../protocols/leadership/leader-lease.ts';
 import { learnerOn } from '../../protocols/learner/learner.ts';
 import type { LogIndex, Protocol, RecoveredState, Reign } from '../../protocols/protocol.ts';
@@ -150,6 +151,9 @@ export async function openReplica(
     as === 'learner'
       ? learnerOn(diskId, epochRecord.machineVersion)
       : loadNamed(of.algorithm, options, repairAdvice);
+  // The thread of the likely leader loads the handlers during the recovery and the election. See `firstTurnMs`.
+  const likelyLeader = (isBlank && epoch.designatedLeader) || epoch.members[group % epoch.members.length];
+  if (likelyLeader === node) handlerThreads.get(machine)?.loadAhead();
   const protocol = await protocolFor(epoch, votingRole);
   if (found === undefined) await written(log, epochLogRecord(group, epochRecord));
 

@@ -82,6 +82,8 @@ export class Replica implements PartsReplica {
       change: (asker, message) => beginChange(options, parts, asker, message),
     });
     this.#followRestored();
+    // The designated leader of a new group leads from its start, without a change of role.
+    if (this.#status().role === 'leader') this.#loadHandlers();
   }
 
   /** The epochs that are served: the current one, after the one before if that is still needed. */
@@ -247,6 +249,7 @@ export class Replica implements PartsReplica {
       position: state.position,
       mailboxDepth: this.#options.mailboxDepth(),
       snapshotBytes: this.exchange.receivedBytes ?? this.#unpackedBytes,
+      isLoading: role === 'leader' && state.handlerThreads?.isLoading(),
       failure,
     };
   }
@@ -363,6 +366,7 @@ export class Replica implements PartsReplica {
     }
     if (!leads && !this.#parts.epochs.isMoving) this.reads.refuseAll();
     this.#leads = leads;
+    if (leads) this.#loadHandlers();
     this.onProgress?.(leads);
     this.#parts.leaseClock.review();
     this.#parts.wallClock.review();
@@ -373,6 +377,13 @@ export class Replica implements PartsReplica {
     }
     this.#bulk.advance();
     this.publish();
+  }
+
+  /** Clients that open the group wait for the status that follows the loading. */
+  #loadHandlers(): void {
+    this.#options.state.handlerThreads?.loadAhead(() => {
+      if (!this.#isStopped) this.publish();
+    });
   }
 
   transferFailed(to: NodeId): void {
@@ -410,6 +421,7 @@ export class Replica implements PartsReplica {
   /** The next epoch has begun on this replica. */
   entered(run: EpochRun): void {
     this.#leads = run.status().role === 'leader';
+    if (this.#leads) this.#loadHandlers();
     this.onProgress?.(this.#leads);
     this.#parts.leaseClock.review();
     this.#parts.wallClock.review();

@@ -226,6 +226,10 @@ export class EngineReplica {
   }
 
   start(): void {
+    // Every instance proposes its own calls, so the thread loads the handlers while the log is read.
+    this.state.handlerThreads?.loadAhead(() => {
+      if (!this.#isStopped) this.#parts.watchers.publish();
+    });
     this.#log.start();
   }
 
@@ -253,8 +257,9 @@ export class EngineReplica {
     );
   }
 
-  status(): Pick<ReplicaStatus, 'role' | 'leader' | 'reign'> {
-    return { ...this.#order.status(), reign: this.#joins as Reign };
+  status(): Pick<ReplicaStatus, 'role' | 'leader' | 'reign' | 'isLoading'> {
+    const isLoading = this.#order.leads && this.state.handlerThreads?.isLoading();
+    return { ...this.#order.status(), reign: this.#joins as Reign, isLoading };
   }
 
   receive(message: ClientRequest, from: ActorRef): void {
