@@ -110,6 +110,8 @@ export interface Outage {
   readonly atMs: number;
   /** This is `null` if service never returned. */
   readonly durationMs: number | null;
+  /** Present if a node waited in one sync for more than half of the outage: for how much of it. */
+  readonly diskPauseMs?: number;
 }
 
 /** The settings of a run in simulated time, in which CPU time is not modelled. */
@@ -213,6 +215,8 @@ export interface RunResult extends Measurement, Layout {
   readonly timeouts?: Omit<Timeouts, 'operationTimeoutMs'> | undefined;
   /** The nodes that led during the measured time, in order. Absent in results of earlier versions. */
   readonly leaders?: readonly string[];
+  /** The longest sync of a node's log, if it took at least 50 ms. Not measured with `--config` or `--simulated`. */
+  readonly slowestSyncMs?: number;
   /** Absent in results of earlier versions, for `migration`, and if it could not be counted. */
   readonly cost?: OperationCost | undefined;
   /** As many percentiles as the number of operations supports. Absent in results of earlier versions. */

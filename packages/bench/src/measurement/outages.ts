@@ -59,6 +59,10 @@ export function outagesOf({ outages, atMs, firstAckAfterMs: durationMs }: FaultR
   return outages ?? (durationMs === 0 ? [] : [{ atMs, durationMs }]);
 }
 
+export function isOfDisk({ diskPauseMs }: Outage): boolean {
+  return diskPauseMs !== undefined;
+}
+
 /** @returns 0 if there was no outage, and null if one never ended */
 export function longestOutageMs(faults: readonly FaultRecord[]): number | null {
   const longestMs = faults

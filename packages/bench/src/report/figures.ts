@@ -3,7 +3,7 @@
  */
 
 import { textBytesMin } from '../load/register-command.ts';
-import { blindSpotMs, longestOutageMs, outagesOf } from '../measurement/outages.ts';
+import { blindSpotMs, isOfDisk, longestOutageMs, outagesOf } from '../measurement/outages.ts';
 import type { Account } from '../outage/account.ts';
 import type {
   ConflictCounts,
@@ -140,9 +140,16 @@ function showOutages(fault: FaultRecord): string {
   const longestMs = longestOutageMs([fault]);
   const first = outages.find(({ atMs }) => atMs === fault.atMs);
   const longest = outages.find(({ durationMs }) => durationMs === longestMs);
-  if (longest === undefined || longest === first) return showOutage(longestMs);
-  const later = `${longestMs === null ? 'no acknowledgement' : showOutage(longestMs)} from ${showMoment(longest.atMs)}`;
+  if (longest === undefined || longest === first) return showLongestOutage([fault]);
+  const later = `${longestMs === null ? 'no acknowledgement' : showLongestOutage([fault])} from ${showMoment(longest.atMs)}`;
   return first === undefined ? later : `${showOutage(first.durationMs)}, then ${later}`;
+}
+
+/** `287 ms`, or `287 ms (disk)` if that outage was a pause of the disk. */
+export function showLongestOutage(faults: readonly FaultRecord[]): string {
+  const longestMs = longestOutageMs(faults);
+  const isDisk = faults.flatMap(outagesOf).some((one) => one.durationMs === longestMs && isOfDisk(one));
+  return `${showOutage(longestMs)}${isDisk ? ' (disk)' : ''}`;
 }
 
 export function showOutage(durationMs: number | null): string {
@@ -319,9 +326,14 @@ export function notesOf(run: Pick<RunResult, 'verdictNote' | 'limitNote' | 'erro
 
 export function notesOfRun(run: RunResult): string[] {
   const intervalMs = blindSpotMs(run);
-  if (intervalMs === undefined || run.faults.length === 0) return notesOf(run);
+  const { faults, slowestSyncMs } = run;
   return [
-    `at this --rate, an outage can be missed or wrong by about ${showCount(intervalMs)} ms`,
+    ...(intervalMs === undefined || faults.length === 0
+      ? []
+      : [`at this --rate, an outage can be missed or wrong by about ${showCount(intervalMs)} ms`]),
+    ...(slowestSyncMs === undefined
+      ? []
+      : [`the disk paused: the slowest sync took ${showMs(slowestSyncMs)} ms`]),
     ...notesOf(run),
   ];
 }

@@ -3,7 +3,7 @@
  * whether anything was lost. Of several runs it tells the worst, and it claims nothing that was not checked.
  */
 import { followerKill, laggingKill, leaderKill, leaderPause, partition } from '../faults/faults.ts';
-import { blindSpotMs, longestOutageMs, outagesOf } from '../measurement/outages.ts';
+import { blindSpotMs, isOfDisk, longestOutageMs, outagesOf } from '../measurement/outages.ts';
 import { migrationFault } from '../migration/copies.ts';
 import { observedOutage, type RunResult } from '../result.ts';
 import { whyStoppedForGood } from '../run/verdict.ts';
@@ -22,7 +22,7 @@ export interface Statement {
 export function headlineOf(runs: Runs): Statement {
   if (runs.length === 0) return { text: 'Nothing was run.', tone: 'unchecked' };
   const served = service(runs);
-  const parts = [served, ...failedMoves(runs), ...data(runs, served)];
+  const parts = [served, ...diskPauses(runs), ...failedMoves(runs), ...data(runs, served)];
   const clauses = [events(runs), ...parts.map(({ text }) => text)];
   const sentence = `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}${errors(runs)}.`;
   const tone = (['bad', 'unchecked'] as const).find((worst) => parts.some((part) => part.tone === worst));
@@ -80,13 +80,25 @@ function service(runs: Runs): Statement {
 }
 
 function recovery(struck: Runs): string {
-  const faults = struck.flatMap((run) => run.faults);
+  const all = struck.flatMap((run) => run.faults);
+  const faults = all.map((fault) => ({
+    ...fault,
+    outages: outagesOf(fault).filter((one) => !isOfDisk(one)),
+  }));
+  // If the disk paused during the recovery itself, it is unknown how long that would have taken.
+  const isObscured = all.some((fault) =>
+    outagesOf(fault).some((one) => isOfDisk(one) && one.atMs === fault.atMs),
+  );
   const longestMs = longestOutageMs(faults) ?? 0;
   // Any answer ends a gap, also one of another shard, or a read that needs no quorum.
   const mayBePartial = struck.some(
     ({ shards = 1, reads, consistency }) => shards > 1 || (reads > 0 && consistency !== 'linearizable'),
   );
   const subject = mayBePartial ? 'at least part of the service' : 'service';
+  if (isObscured)
+    return longestMs === 0
+      ? `${subject} came back`
+      : `${subject} was back within ${roundedUp(longestMs)} unless the disk paused`;
   if (longestMs === 0) {
     const isSparse = struck.some((run) => blindSpotMs(run) !== undefined);
     return isSparse ? 'requests were too rare to show a short outage' : `${subject} went on`;
@@ -94,6 +106,17 @@ function recovery(struck: Runs): string {
   if (faults.some((fault) => outagesOf(fault).some(({ atMs }) => atMs > fault.atMs)))
     return `${subject} was back within ${roundedUp(longestMs)} of each interruption`;
   return `${subject} was back ${faults.length === 1 ? 'in' : 'within'} ${roundedUp(longestMs)}`;
+}
+
+function diskPauses(runs: Runs): Statement[] {
+  const outages = runs.flatMap(({ faults }) => faults.flatMap(outagesOf)).filter(isOfDisk);
+  if (outages.length === 0) return [];
+  const longest = roundedUp(Math.max(...outages.map(({ durationMs }) => durationMs ?? 0)));
+  const what =
+    outages.length === 1
+      ? 'a pause of the disk caused an outage of'
+      : 'pauses of the disk caused outages of up to';
+  return [{ text: `${what} ${longest}`, tone: 'good' }];
 }
 
 function roundedUp(milliseconds: number): string {

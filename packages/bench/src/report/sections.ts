@@ -1,6 +1,5 @@
 /** The sections of the HTML report that show results: the verdict, the table of all runs, each run, and the limit. */
 import { dashesOf } from '../charts/line-chart.ts';
-import { longestOutageMs } from '../measurement/outages.ts';
 import { migrationFault } from '../migration/copies.ts';
 import type { FaultRecord, LimitRow, RunResult } from '../result.ts';
 import { limitMedians, type Medians, runMedians } from '../run/medians.ts';
@@ -11,10 +10,10 @@ import {
   notesOfRun,
   showConditions,
   showCount,
+  showLongestOutage,
   showMicroseconds,
   showMs,
   showNoise,
-  showOutage,
   showProperty,
   showRepeats,
   showRunName,
@@ -216,7 +215,7 @@ function faultTable(faults: readonly FaultRecord[]): Html {
 <th scope="row"><span class="mark">${at + 1}</span> ${wholeWords(fault.kind)}</th>
 <td class="name" data-label="target">${wholeWords(fault.target)}</td>
 ${cell('at', showSeconds(fault.atMs))}${cell('healed at', showSeconds(fault.healedAtMs))}
-${cell('longest outage', showOutage(longestOutageMs([fault])), 'main')}
+${cell('longest outage', showLongestOutage([fault]), 'main')}
 </tr>`;
   return html`<table class="figures faults cards">
 <thead><tr><th class="name">fault</th><th class="name">target</th><th>at</th><th>healed at</th><th>longest outage</th></tr></thead>

@@ -8,6 +8,7 @@ import {
   type ClusterStorage,
   defaultTuning,
 } from '@quorate/consensus';
+import { observerOf } from '@quorate/consensus/internal';
 import { type Clock, seededRandom } from '@quorate/core';
 import { withStarted } from '../cleanup.ts';
 import { calmMsOf, injectFaults, type StruckFault, scheduleFaults } from '../faults/inject.ts';
@@ -15,6 +16,7 @@ import { delayLinks, leadFromFirstNode } from '../latency/delayed-links.ts';
 import { closedLoop, type LoopOptions, openLoop } from '../load/loops.ts';
 import type { Meter } from '../load/workload.ts';
 import { beginCost, readCounters } from '../measurement/cost.ts';
+import { collectSlowSyncs, type SlowSync } from '../measurement/disk-pauses.ts';
 import type { LoadMeter } from '../measurement/load-meter.ts';
 import { figuresOf, type MeasuredLoad, measureLoad } from '../measurement/measure-load.ts';
 import type { OperationCost, RunResult } from '../result.ts';
@@ -30,6 +32,7 @@ export interface LoadedCluster extends EndedLoad {
   readonly struck: readonly StruckFault[];
   readonly cost: OperationCost | undefined;
   readonly leaders: readonly string[];
+  readonly slowSyncs?: readonly SlowSync[] | undefined;
   readonly overload?: RunResult['overload'];
   /** What the plan cannot know of a cluster that was already running. */
   readonly observed?: Pick<RunResult, 'algorithm' | 'nodes' | 'shards' | 'faults' | 'runningCluster'>;
@@ -94,8 +97,12 @@ async function loadWithFaults(
   let moving: Promise<void> | undefined;
   let endCost = (): Promise<OperationCost | undefined> => Promise.resolve(undefined);
   let leaders: readonly string[] = [];
+  let slowSyncs: Promise<SlowSync[]> | undefined;
   const onBegin = (beganMs: number, meter: Pick<LoadMeter, 'acknowledged'>): void => {
     leaders = watchLeaders(cluster, group);
+    // A simulated disk never pauses.
+    if (plan.storage === 'disk' && !plan.simulated)
+      slowSyncs = collectSlowSyncs(observerOf(cluster), clock, ended.signal);
     // The traffic of a migration cannot be told from that of the operations.
     if (migration === undefined && calmMsOf(schedule) >= costMsMin) {
       endCost = beginCost({
@@ -136,7 +143,13 @@ async function loadWithFaults(
   const load = await measureLoad({ drive, warmUpMs, durationMs, clock, onBegin });
   ended.abort();
   await moving;
-  const loaded = { load, leaders: [...leaders], struck: await injection, cost: await endCost() };
+  const loaded = {
+    load,
+    leaders: [...leaders],
+    struck: await injection,
+    cost: await endCost(),
+    slowSyncs: await slowSyncs,
+  };
   const capacityPerSecond = figuresOf(load).throughputPerSecond;
   if (plan.overload !== true || capacityPerSecond === 0) return loaded;
   return {

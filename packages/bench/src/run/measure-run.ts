@@ -9,6 +9,7 @@ import { writeHistoryFile } from '@quorate/simulation';
 import { asDiskError } from '@quorate/storage';
 import { algorithmName, quorumWarnings } from '../algorithm-names.ts';
 import { withTemporaryDirectory } from '../cleanup.ts';
+import { withDiskPauses } from '../measurement/disk-pauses.ts';
 import { figuresOf } from '../measurement/measure-load.ts';
 import { withOutages } from '../measurement/outages.ts';
 import type { OnProgress } from '../progress.ts';
@@ -41,6 +42,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
   const isSpreadOut = (plan.processes ?? 1) > 1;
   const leaseReads = load.readLatencyMs.p50 !== null && mayReadFromLease(plan);
   const [leaseMsMax] = (timeoutsOf(plan) ?? defaultTuning).electionTimeoutMs;
+  const faults = withOutages(struck, load, load.hasWrites || !leaseReads ? 0 : leaseMsMax);
   return {
     algorithm: algorithmName(algorithm),
     workload,
@@ -71,7 +73,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     ...(loaded.overload && { overload: loaded.overload }),
     latencyPercentiles: load.latencyPercentiles,
     timeline: load.timeline,
-    faults: withOutages(struck, load, load.hasWrites || !leaseReads ? 0 : leaseMsMax),
+    ...withDiskPauses(faults, loaded.slowSyncs ?? []),
     recorded: evidence !== undefined,
     ...(cost === undefined ? {} : { recordingMicrosecondsPerOperation: cost }),
     ...(evidence?.audit === undefined ? {} : { audit: evidence.audit }),

@@ -1,6 +1,5 @@
 /** The results of `run` and `limit` as tables for the terminal. */
 
-import { longestOutageMs } from '../measurement/outages.ts';
 import {
   absent,
   findingsOf,
@@ -10,10 +9,10 @@ import {
   showCost,
   showCount,
   showFault,
+  showLongestOutage,
   showMicroseconds,
   showMs,
   showNoise,
-  showOutage,
   showProperty,
   showRunName,
   showShare,
@@ -115,7 +114,7 @@ export function summaryTable(runs: readonly RunResult[]): string {
   const nameOf = namesAmong(runs);
   const outageOf = (row: RunResult): string => {
     const faults = runs.flatMap((run) => (repeatKey(run) === repeatKey(row) ? run.faults : []));
-    return faults.length === 0 ? absent : showOutage(longestOutageMs(faults));
+    return faults.length === 0 ? absent : showLongestOutage(faults);
   };
   const columns = [
     rateColumn,

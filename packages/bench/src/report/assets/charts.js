@@ -169,7 +169,8 @@
     const durations = outagesOf(fault).map(({ durationMs }) => durationMs);
     if (durations.includes(null)) return ', outage never ended';
     const longestMs = Math.max(0, ...durations);
-    return longestMs === 0 ? ', no gap' : `, longest outage ${showMs(longestMs)}`;
+    const isDisk = outagesOf(fault).some((one) => one.durationMs === longestMs && 'diskPauseMs' in one);
+    return longestMs === 0 ? ', no gap' : `, longest outage ${showMs(longestMs)}${isDisk ? ' (disk)' : ''}`;
   };
 
   const axes = (kind, scales, showValue) => {

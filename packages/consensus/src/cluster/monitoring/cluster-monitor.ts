@@ -107,6 +107,13 @@ export class ClusterMonitor {
     return this.#unlessEnded({}, () => this.#nodes.askAll({ type: 'report-metrics', groups }, timeoutMs));
   }
 
+  /** See `Observer.surveySyncs`. */
+  surveySyncs(timeoutMs: number): ReturnType<Observer['survey']> {
+    return this.#unlessEnded({}, () =>
+      this.#nodes.askAll({ type: 'report-metrics', withSlowSyncs: true }, timeoutMs),
+    );
+  }
+
   /** See `Cluster.health`. */
   async health(options: CallOptions): Promise<ClusterHealth> {
     const health = await this.#judge(options);

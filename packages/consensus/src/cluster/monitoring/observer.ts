@@ -17,6 +17,8 @@ export interface Observer {
     groups: readonly number[],
     timeoutMs: number,
   ): Promise<ReadonlyMap<string, NodeReports['report-metrics'] | string>>;
+  /** As `survey`, but each node adds its latest `slowSyncs` instead of positions. */
+  surveySyncs(timeoutMs: number): ReturnType<Observer['survey']>;
   /** Resolves when a quorum has confirmed the leader of a group, by default 0, as for a linearizable read. */
   confirmLeader(options: CallOptions, group?: number): Promise<unknown>;
   /** Leaves the background work of the services, such as repair, to the other processes. */
