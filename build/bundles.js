@@ -16,6 +16,11 @@ import { Visitor } from 'rolldown/utils';
 import { sharedShapes } from './shared-shapes.js';
 import { workspacePackages } from './workspace.js';
 
+/** Every output imports this helper from a module of its own, which each thread would load once for each package. */
+const namingImport = /^import \{ __name \} from .*/;
+const naming =
+  'const __name = (target, value) => Object.defineProperty(target, "name", { value, configurable: true });';
+
 export async function writeBundles() {
   await Promise.all(
     workspacePackages().flatMap(({ folder, manifest: { bundles } }) =>
@@ -83,9 +88,10 @@ async function bundlePackage(folder, bundles) {
   for (const chunk of output) {
     if (chunk.type !== 'chunk') continue;
     const file = join(dist, chunk.fileName);
-    if (chunk.isEntry || chunk.map === null) writeFileSync(file, chunk.code);
+    const code = chunk.code.replace(namingImport, chunk.code.includes('__name(') ? naming : '');
+    if (chunk.isEntry || chunk.map === null) writeFileSync(file, code);
     else {
-      writeFileSync(file, `${toAscii(chunk.code)}\n//# sourceMappingURL=${basename(file)}.map\n`);
+      writeFileSync(file, `${toAscii(code)}\n//# sourceMappingURL=${basename(file)}.map\n`);
       writeFileSync(`${file}.map`, String(chunk.map));
     }
   }

@@ -40,7 +40,7 @@ function temporaryFolder(): string {
 }
 
 test('a stack names the bundle, in which a comment names the source', async () => {
-  const [, url = '', line] = (await placeWith()).match(/^(.*\/core\.bundle\.js):(\d+):\d+$/) ?? [];
+  const [, url = '', line] = (await placeWith()).match(/^(.*\/core\.bundle\.script\.js):(\d+):\d+$/) ?? [];
   const above = readFileSync(new URL(url), 'utf8').split('\n').slice(0, Number(line));
   expect(above.findLast((text) => text.startsWith('// src/'))).toBe('// src/random.ts');
 });
@@ -57,8 +57,8 @@ test('a node with the services does not load the bundle of the hosts and tools',
     session.post('Debugger.enable');
     for (const file of files) console.log(file);`;
   const loaded = await new App(root).node('--input-type=module', '--eval', code);
-  expect(loaded).toContain('node.bundle.js');
-  expect(loaded).not.toContain('consensus.bundle.js');
+  expect(loaded).toContain('node.bundle.script.js');
+  expect(loaded).not.toContain('consensus.bundle.script.js');
 });
 
 test('a node takes the compiled bundles from the thread of the app, and loads no pool', async () => {
@@ -70,7 +70,7 @@ test('a node takes the compiled bundles from the thread of the app, and loads no
       vm.Script = class extends vm.Script {
         constructor(source, options) {
           super(source, options);
-          if (/bundle/.test(options?.filename)) say(options.filename.split('/').at(-1) + ' ' + this.cachedDataRejected);
+          if (/(core|storage|node).bundle/.test(options?.filename)) say(options.filename.split('/').at(-1) + ' ' + this.cachedDataRejected);
         }
       };
       require('node:module').syncBuiltinESMExports();
@@ -82,7 +82,7 @@ test('a node takes the compiled bundles from the thread of the app, and loads no
     await (await Cluster.start({ nodes: 1, storage: { directory: ${JSON.stringify(join(folder, 'data'))} } })).stop();`;
   const flags = ['--require', join(folder, 'spy.cjs'), '--input-type=module', '--eval', code];
   expect(await new App(root).node(...flags)).toEqual(
-    ['core', 'storage', 'node'].map((name) => `${name}.bundle.js false`),
+    ['core', 'node', 'storage'].map((name) => `${name}.bundle.script.js false`),
   );
 });
 

@@ -1,9 +1,13 @@
 /** comlink over the ports of Node, whose events differ from a browser's. */
 /// <reference path="./comlink-node-adapter.d.ts" />
 import type { MessagePort, Worker } from 'node:worker_threads';
-import type { Endpoint } from 'comlink';
-import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
+import { expose, type Remote, wrap } from 'comlink';
+import nodeEndpoint from 'comlink/dist/umd/node-adapter.js';
 
-export function endpointOf(port: MessagePort | Worker): Endpoint {
-  return nodeEndpoint(port);
+export function exposeOn(port: MessagePort, value: object): void {
+  expose(value, nodeEndpoint(port));
+}
+
+export function remoteOn<T>(port: MessagePort | Worker): Remote<T> {
+  return wrap<T>(nodeEndpoint(port));
 }

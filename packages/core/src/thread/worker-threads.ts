@@ -5,7 +5,6 @@ import { MessageChannel, SHARE_ENV } from 'node:worker_threads';
 import * as comlink from 'comlink';
 import { systemClock } from '../clock.ts';
 import { closePort, messagePortLink } from '../link/message-port.ts';
-import { shareCompiledBundles } from './bundle-loader.ts';
 import {
   type EndNotice,
   type NodeControl,
@@ -14,10 +13,11 @@ import {
   type ReportSink,
   type WorkerSettings,
 } from './control.ts';
-import { endpointOf } from './endpoint.ts';
+import { exposeOn, remoteOn } from './endpoint.ts';
 import { heapLimitsOf, nodeYoungMiB } from './heap-limits.ts';
 import { loadModule } from './module-loading.ts';
 import { joinInTime } from './process-end.ts';
+import { shareCompiledScripts } from './script-loader.ts';
 import { startThread } from './thread.ts';
 import type { ThreadPlatform } from './thread-platform.ts';
 
@@ -47,7 +47,7 @@ export const workerThreads: ThreadPlatform = {
     const { port1: reports, port2 } = new MessageChannel();
     const pauseFlags = new Int32Array(new SharedArrayBuffer(8));
     const threadNumber = new Int32Array(new SharedArrayBuffer(4));
-    shareCompiledBundles();
+    shareCompiledScripts();
     const worker = startThread(new URL('./worker-entry.js', import.meta.url), {
       name: `node ${settings.node}`,
       workerData: { ...settings, pauseFlags, threadNumber, reports: port2 } satisfies WorkerSettings,
@@ -57,7 +57,7 @@ export const workerThreads: ThreadPlatform = {
       env: SHARE_ENV,
     });
     // Only after the thread has started: a port with a listener keeps the process alive.
-    comlink.expose({ take: onReports } satisfies ReportSink, endpointOf(reports));
+    exposeOn(reports, { take: onReports } satisfies ReportSink);
     const joined = { worker, threadNumber, isGivenUp: false };
     const ended = joinInTime(joined);
     let failure: unknown;
@@ -73,7 +73,7 @@ export const workerThreads: ThreadPlatform = {
       onExit(exitCode, failure);
     });
     return {
-      control: comlink.wrap<NodeControl>(endpointOf(worker)),
+      control: remoteOn<NodeControl>(worker),
       async block(withinMs) {
         Atomics.store(pauseFlags, pauseWanted, 1);
         return (await waitAsync(pauseFlags, pauseBlocked, 0, withinMs).value) !== 'timed-out';
