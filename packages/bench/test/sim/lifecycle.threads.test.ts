@@ -165,7 +165,7 @@ describe('seeds that have found a fault', () => {
 
   test('an interrupted recovery may announce the loss of a recent file twice', async () => {
     const plan: Plan = { way: 'machines', features: ['bank'] };
-    await reaching(560132, plan, /recover: its process has ended.*quorate files rm/s, 9);
+    await reaching(560132, plan, /recover: its process has ended.*quorate files rm/s, 10);
   });
 
   test('two clocks that are wrong one after the other expire no key', async () => {

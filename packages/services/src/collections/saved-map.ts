@@ -26,6 +26,9 @@ interface Walk<Key, Value, Row> {
 
 const gapsMin = 256;
 
+/** A snapshot may be abandoned without being closed. A weak reference would not do, because each use keeps it alive. */
+const abandoned = new FinalizationRegistry<[Set<object>, object]>(([walks, walk]) => walks.delete(walk));
+
 export class SavedMap<Key, Value extends NonNullable<unknown>> {
   #entries = new Map<Key, Entry<Key, Value>>();
   /** Includes deleted entries. It is only appended to or replaced, because snapshots read it. */
@@ -33,8 +36,7 @@ export class SavedMap<Key, Value extends NonNullable<unknown>> {
   /** All entries of `#order` before this place are deleted. */
   #head = 0;
   #nextSerial = 0;
-  /** The references are weak, because a snapshot may be abandoned without being closed. */
-  readonly #walks = new Set<WeakRef<Walk<Key, Value, unknown>>>();
+  readonly #walks = new Set<Walk<Key, Value, unknown>>();
 
   get size(): number {
     return this.#entries.size;
@@ -98,17 +100,15 @@ export class SavedMap<Key, Value extends NonNullable<unknown>> {
   rows<Row>(rowsOf: (value: Value, key: Key) => readonly Row[]): Iterable<Row> {
     if (this.#entries.size === 0) return [];
     const walk: Walk<Key, Value, Row> = { next: 0, end: this.#nextSerial, rowsOf, before: new Map() };
-    const reference = new WeakRef(walk);
-    for (const earlier of this.#walks) if (earlier.deref() === undefined) this.#walks.delete(earlier);
-    this.#walks.add(reference);
-    return read(this.#order, walk, () => this.#walks.delete(reference));
+    this.#walks.add(walk);
+    const rows = read(this.#order, walk, () => this.#walks.delete(walk));
+    abandoned.register(rows, [this.#walks, walk]);
+    return rows;
   }
 
   #keep(entry: Entry<Key, Value>): void {
-    for (const reference of this.#walks) {
-      const walk = reference.deref();
-      if (walk === undefined) this.#walks.delete(reference);
-      else if (entry.serial >= walk.next && entry.serial < walk.end && !walk.before.has(entry))
+    for (const walk of this.#walks) {
+      if (entry.serial >= walk.next && entry.serial < walk.end && !walk.before.has(entry))
         walk.before.set(entry, walk.rowsOf(entry.value as Value, entry.key));
     }
   }

@@ -30,6 +30,9 @@ const pairsAtFirst = 16;
 /** The entries are compacted when this many places, or half of all, are empty. */
 const gapsMax = 64;
 
+/** A snapshot may be abandoned without being closed. A weak reference would not do, because each use keeps it alive. */
+const abandoned = new FinalizationRegistry<[Set<object>, object]>(([walks, walk]) => walks.delete(walk));
+
 /**
  * A map for large replicated states, whose snapshots do not block commands. Keys are strings or numbers, and values are
  * MessagePack values. It iterates in insertion order, also after a restore.
@@ -53,8 +56,7 @@ export class SnapshotMap<Key extends string | number, Value> {
   /** By place, in the order of insertion; undefined where an entry was deleted. */
   #keys: (Key | undefined)[] = [];
   #values: (Value | undefined)[] = [];
-  /** The references are weak, so a caller can abandon a snapshot at any time without closing it. */
-  readonly #walks = new Set<WeakRef<Walk<Key, Value>>>();
+  readonly #walks = new Set<Walk<Key, Value>>();
 
   get size(): number {
     return this.#places.size;
@@ -121,9 +123,13 @@ export class SnapshotMap<Key extends string | number, Value> {
     const { size } = this;
     const end = this.#keys.length;
     const walk = { keys: this.#keys, values: this.#values, end, next: 0, before: new Map() };
-    this.#walks.add(new WeakRef(walk));
+    this.#walks.add(walk);
     return fixed(
-      running.guard.protect((originalOf) => draw(walk, size, encoderOfThisSnapshot(), originalOf)),
+      running.guard.protect((originalOf) => {
+        const chunks = draw(walk, size, encoderOfThisSnapshot(), originalOf);
+        abandoned.register(chunks, [this.#walks, walk]);
+        return chunks;
+      }),
     );
   }
 
@@ -149,10 +155,8 @@ export class SnapshotMap<Key extends string | number, Value> {
   }
 
   #keepAside(place: number): void {
-    for (const reference of this.#walks) {
-      const walk = reference.deref();
-      const isOver = walk === undefined || walk.next >= walk.end || walk.keys !== this.#keys;
-      if (isOver) this.#walks.delete(reference);
+    for (const walk of this.#walks) {
+      if (walk.next >= walk.end || walk.keys !== this.#keys) this.#walks.delete(walk);
       else if (place >= walk.next && place < walk.end && !walk.before.has(place)) {
         walk.before.set(place, [this.#keys[place] as Key, this.#values[place] as Value]);
       }
