@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { hasCode } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { Site } from './addresses/site.ts';
 import { eventually, leaderOf, ledgerUrl, startLedger, temporaryDirectory } from './running-cluster.ts';
@@ -21,10 +22,17 @@ function writeProtocol(statement: string, url = pathToFileURL(join(temporaryDire
 }
 
 const typo = "if (input.type === 'propose') input.proposal.length";
-const rejected = (message: RegExp) => ({
-  code: 'ERR_MODULE_INVALID',
-  message: expect.stringMatching(message),
-});
+
+/** If the rejection crosses a repetition of the request, the outcome of that is unknown, and the details have the code. */
+async function expectRejection(swap: Promise<unknown>, message: RegExp): Promise<void> {
+  const error = await swap.catch((thrown: unknown) => thrown);
+  const code = 'ERR_MODULE_INVALID';
+  const isCrossed = hasCode(error, 'ERR_OUTCOME_UNKNOWN');
+  expect(error).toMatchObject({
+    ...(isCrossed ? { details: { code } } : { code }),
+    message: expect.stringMatching(message),
+  });
+}
 
 test('no group swaps to a broken protocol, and all swap once it is repaired, without a restart', async () => {
   const mine = writeProtocol(typo);
@@ -32,8 +40,9 @@ test('no group swaps to a broken protocol, and all swap once it is repaired, wit
   const placed = await cluster.openGroup('placed', { stateMachine: 'ledger', members: ['a'], ...patient });
   const groups = [cluster.group(0), cluster.group(1), cluster.group(2), placed];
   for (const target of [cluster, ...groups])
-    await expect(target.reconfigure({ algorithm: 'mine' }, patient)).rejects.toMatchObject(
-      rejected(/step\(\) of mine \(file:.*\) threw: .*mine\.mjs:3:\d+\)\. Repair the module/),
+    await expectRejection(
+      target.reconfigure({ algorithm: 'mine' }, patient),
+      /step\(\) of mine \(file:.*\) threw: .*mine\.mjs:3:\d+\)\. Repair the module/,
     );
   expect(groups.map((group) => group.status().epoch)).toEqual([1, 1, 1, 1]);
 
@@ -55,12 +64,11 @@ test('on machines, a swap is rejected if the protocol is broken, or if a majorit
   const placed = await a.openGroup('placed', { stateMachine: 'ledger', members: ['a', 'b'], ...patient });
   const client = await site.connect();
   for (const target of [a, client, a.group(0), placed]) {
-    await expect(target.reconfigure({ algorithm: 'rare' }, patient)).rejects.toMatchObject(
-      rejected(/"rare" is not a key of the option protocols on b\b/),
+    await expectRejection(
+      target.reconfigure({ algorithm: 'rare' }, patient),
+      /"rare" is not a key of the option protocols on b\b/,
     );
-    await expect(target.reconfigure({ algorithm: 'broken' }, patient)).rejects.toMatchObject(
-      rejected(/mine\.mjs:3/),
-    );
+    await expectRejection(target.reconfigure({ algorithm: 'broken' }, patient), /mine\.mjs:3/);
   }
   expect(await client.reconfigure({ algorithm: 'sound' }, patient)).toBe(2);
 }, 120_000);
@@ -73,9 +81,7 @@ test('a guest of a shared directory gets the same rejection', async () => {
   };
   await startLedger(options);
   const guest = await startLedger(options);
-  await expect(guest.reconfigure({ algorithm: 'mine' }, patient)).rejects.toMatchObject(
-    rejected(/mine\.mjs:3/),
-  );
+  await expectRejection(guest.reconfigure({ algorithm: 'mine' }, patient), /mine\.mjs:3/);
   await guest.propose('after', patient);
 }, 90_000);
 
@@ -84,8 +90,9 @@ test('the trial has the options of the cluster and the members of the change', a
     "if (options.heartbeatMs === 40 && options.members.join() === 'a,b') return",
   );
   const cluster = await startLedger({ heartbeatMs: 40 });
-  await expect(cluster.reconfigure({ algorithm, members: ['a', 'b'] }, patient)).rejects.toMatchObject(
-    rejected(/mine\.mjs failed a trial in memory on a, b .* no progress/),
+  await expectRejection(
+    cluster.reconfigure({ algorithm, members: ['a', 'b'] }, patient),
+    /mine\.mjs failed a trial in memory on a, b .* no progress/,
   );
   expect(await cluster.reconfigure({ algorithm }, patient)).toBe(2);
 }, 90_000);
@@ -101,11 +108,8 @@ test.each([
     const leader = await leaderOf(cluster);
     const elected: unknown[] = [];
     cluster.on('leader', (event) => elected.push(event));
-    const swap = cluster
-      .reconfigure({ algorithm: writeProtocol(statement) })
-      .catch((error: unknown) => error);
-    await cluster.propose('meanwhile', patient);
-    expect(await swap).toMatchObject(rejected(message));
+    const swap = cluster.reconfigure({ algorithm: writeProtocol(statement) });
+    await Promise.all([expectRejection(swap, message), cluster.propose('meanwhile', patient)]);
     await cluster.propose('after', patient);
     expect(cluster.status()).toMatchObject({ leader, epoch: 1 });
     expect(elected).toEqual([]);
