@@ -78,6 +78,9 @@ const simulatedFiles = [
 
 const isInCi = process.argv.includes('--mode=ci');
 
+/** Tells tests to repeat less. The projects do not inherit `--mode`. */
+const testMode = { QUORATE_TEST_MODE: isInCi ? 'ci' : '' };
+
 /** `.ci/run` collects the times of all files in this folder. */
 // biome-ignore lint/suspicious/noUndeclaredEnvVars: Turborepo runs no tests
 const ciLogs = process.env['QUORATE_CI_LOGS'];
@@ -146,6 +149,7 @@ function onSources(
       ],
       isolate,
       execArgv,
+      env: testMode,
       // Transforming the sources takes longer than most files, so a later run reuses the result.
       experimental: { fsModuleCache: true },
       setupFiles,
@@ -169,7 +173,7 @@ function onBuild(
       include,
       exclude: [...exclude, ...skipped],
       server,
-      env: { ...env, QUORATE_TEST_MODE: isInCi ? 'ci' : '' },
+      env: { ...env, ...testMode },
       setupFiles,
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,

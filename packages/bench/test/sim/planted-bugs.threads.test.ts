@@ -87,6 +87,9 @@ function controlOf(candidate: Candidate): Candidate {
   return whole.find((other) => isDeepStrictEqual(withoutDrills(other), candidate)) ?? candidate;
 }
 
+/** CI relies on the text of the violation, which is specific to the bug. The runs without it would double its time. */
+const runsControls = process.env['QUORATE_TEST_MODE'] !== 'ci';
+
 /** Several bugs share a seed, which has to run only once without them. */
 const passed = new Set<string>();
 
@@ -95,7 +98,7 @@ for (const planted of plantedBugs)
     const candidate = await candidateThatFinds(planted);
     const options = controlOf(candidate);
     const key = JSON.stringify(options);
-    if (!passed.has(key)) {
+    if (runsControls && !passed.has(key)) {
       const { violation, story } = await pool.run(options);
       expect(violation, `${key} fails without the bug too:\n${story.join('\n')}`).toBeUndefined();
       passed.add(key);

@@ -72,18 +72,23 @@ async function signUp(cluster: WorkloadCluster) {
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
 const receipts = upTo(7).map((day) => `day ${day}`);
 
-test.each(upTo(50))('a week has seven reminders, two retries and their replies (seed %i)', async (seed) => {
-  const algorithm = seed % 2 === 0 ? 'raft' : 'multi-paxos';
-  const warnings = await simulate({ seed, algorithm, virtualMsMax: 10_000 }, async (cluster) => {
-    const { signups, hours } = await signUp(cluster);
-    const endMs = cluster.clock.wallMs() + 7 * dayMs;
-    await cluster.skip(7 * dayMs);
-    expect(cluster.clock.wallMs() - endMs).toSatisfy((ms: number) => ms >= 0 && ms <= 5_500);
-    expect(hours).toEqual([24, 48, 72, 73, 75, 96, 120, 144, 168]);
-    expect(await signups.get('ada')).toMatchObject({ receipts });
-  });
-  expect(warnings.filter((line) => !String(line).includes('the mail server is down'))).toEqual([]);
-});
+const weeks = process.env['QUORATE_TEST_MODE'] === 'ci' ? 10 : 50;
+
+test.each(upTo(weeks))(
+  'a week has seven reminders, two retries and their replies (seed %i)',
+  async (seed) => {
+    const algorithm = seed % 2 === 0 ? 'raft' : 'multi-paxos';
+    const warnings = await simulate({ seed, algorithm, virtualMsMax: 10_000 }, async (cluster) => {
+      const { signups, hours } = await signUp(cluster);
+      const endMs = cluster.clock.wallMs() + 7 * dayMs;
+      await cluster.skip(7 * dayMs);
+      expect(cluster.clock.wallMs() - endMs).toSatisfy((ms: number) => ms >= 0 && ms <= 5_500);
+      expect(hours).toEqual([24, 48, 72, 73, 75, 96, 120, 144, 168]);
+      expect(await signups.get('ada')).toMatchObject({ receipts });
+    });
+    expect(warnings.filter((line) => !String(line).includes('the mail server is down'))).toEqual([]);
+  },
+);
 
 test.each([2, 3])('the week also passes under the faults of the seed %i', async (seed) => {
   await simulate({ seed, faults: true }, async (cluster) => {
