@@ -247,3 +247,16 @@ describe('seeds that have found a fault', () => {
     await reaching(31130100, plan, /the clock of b is off by -1 h/);
   });
 });
+
+// This fault is not fixed yet. Once it is, the case belongs among the seeds above.
+test('on PostgreSQL, a write can wait for seconds after an overload of slow commands', async () => {
+  const plan: Plan = {
+    way: 'postgres',
+    features: ['bank', 'earlyElections', 'loadsAhead'],
+    slowWork: 'commands',
+    drill: 'crashAnyMember',
+    lastingFault: 'drift',
+  };
+  const result: LifecycleResult = await pool.run({ seed: 95000016, plan }, { name: 'simulateLifecycle' });
+  expect(result.violation).toMatch(/a write after the overload has taken/);
+});
