@@ -1,6 +1,6 @@
 // @module-tag slow
 /** On a real disk, because the simulated one never removes a folder. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
@@ -15,6 +15,7 @@ test('one check mends a node whose blocks were removed with their folders while 
   await using files = await Files.open(cluster, { blockBytes, timeoutMs: 60_000 });
   await files.writeFile('/file', contentOf('content', 40 * blockBytes));
   await files.check();
-  await rm(join(directory, 'b', 'services'), { recursive: true });
+  // A recursive removal is not atomic, and fails if the node writes a block meanwhile.
+  await rename(join(directory, 'b', 'services'), join(directory, 'removed'));
   expect(await files.check()).toMatchObject({ lacking: [] });
 });
