@@ -4,6 +4,8 @@
 export interface SessionLimitsOfClient {
   /** The maximum number of batches in flight. Commands that arrive in the meantime make the next batches larger. */
   readonly batchesInFlightMax: number;
+  /** How long commands wait for the answer to a small batch, so that they share the next. Default: they do not wait. */
+  readonly growMsMax?: number;
   /**
    * Size of the encoded commands in flight at which no further batch is sent. A leader that receives tens of megabytes
    * at once is too busy for its heartbeats.
@@ -29,6 +31,8 @@ export const defaultSessionLimitsOfClient: SessionLimitsOfClient = {
 export const etcdSessionLimits: SessionLimitsOfClient = {
   ...defaultSessionLimitsOfClient,
   batchBytesMax: 512 << 10,
+  // A further batch would only wait for the next record, and is an entry that every instance has to apply.
+  growMsMax: 100,
 };
 
 /** How many batches the sessions of one client have in flight, in all groups together. */
@@ -38,3 +42,5 @@ export interface BatchCount {
 
 /** In a batch of this many commands, the overhead of the batch itself is negligible. */
 export const largeBatchCommands = 512;
+/** The same holds for a batch of this size. */
+export const largeBatchBytes = 64 << 10;

@@ -25,7 +25,12 @@ import { cleanUp } from './cleanup.ts';
 import { type ClientRequest, type RequestProgress, tickMs } from './client-requests.ts';
 import { Pace } from './pace.ts';
 import { Queries, type QueryOptions, queryOptionNames, routeOf } from './queries.ts';
-import { type BatchCount, largeBatchCommands, type SessionLimitsOfClient } from './session-limits.ts';
+import {
+  type BatchCount,
+  largeBatchBytes,
+  largeBatchCommands,
+  type SessionLimitsOfClient,
+} from './session-limits.ts';
 import { type RegistrationParts, SessionRegistration } from './session-registration.ts';
 import type { Traffic } from './traffic.ts';
 import { TypesCheck } from './types-check.ts';
@@ -96,6 +101,8 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
   #bytesInFlight = 0;
   /** This is never reset, even when the session is reopened, so that no two batches in flight share a number. */
   #lastBatch = 0;
+  /** See `growMsMax`. The limit keeps a batch that is slow or retried from holding up the others. */
+  #growUntilMs: number | undefined;
   #outstanding = 0;
   /** Shared until there is room again, because a stack trace costs more than a call that succeeds. */
   #fullError: CodedError | undefined;
@@ -340,6 +347,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     if (this.#inFlight.has(this.#probe)) return false;
     const { batchesInFlightMax, bytesInFlightMax } = this.#parts.limits;
     const mayGrow = this.#inFlight.size > 0 && this.#queue.length < largeBatchCommands;
+    if (mayGrow && this.#growUntilMs !== undefined && this.#inFlight.has(this.#lastBatch)) return false;
     if (mayGrow && this.#batches.inFlight >= batchesInFlightMax) return false;
     return this.#inFlight.size < batchesInFlightMax && this.#bytesInFlight < bytesInFlightMax;
   }
@@ -390,7 +398,7 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
     if (calls.length === 0) return;
     const payload = this.#encode(calls);
     if (payload === undefined) return;
-    const { batchBytesMax } = this.#parts.limits;
+    const { batchBytesMax, growMsMax } = this.#parts.limits;
     if (payload.byteLength > 2 * batchBytesMax && calls.length > 1) {
       const half = calls.length >> 1;
       this.#sendBatch(calls.slice(0, half));
@@ -401,6 +409,9 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       return refuseSize(calls[0] as WaitingCall);
     }
     this.#lastBatch += 1;
+    if (growMsMax !== undefined)
+      this.#growUntilMs =
+        payload.byteLength < largeBatchBytes ? this.#parts.clock.nowMs() + growMsMax : undefined;
     const session = this.#registration.id;
     invariant(session !== undefined, 'a batch belongs to an open session');
     const batch = { session, number: this.#lastBatch, bytes: payload.byteLength, calls };
@@ -478,6 +489,10 @@ export class Session<Command = unknown, Query = unknown, Result = unknown, Answe
       },
       tick: (nowMs, progress) => {
         this.#expireQueue(nowMs, progress);
+        if (this.#growUntilMs !== undefined && nowMs >= this.#growUntilMs) {
+          this.#growUntilMs = undefined;
+          this.#flushLater();
+        }
         if (nowMs < earliestMs) return true;
         // The batch is retried as long as any caller waits, and then all of it may take effect. So a caller whose
         // deadline passes earlier is told that the outcome is unknown.
