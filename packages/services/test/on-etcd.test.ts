@@ -2,14 +2,16 @@
 /** What differs for the services on etcd. `contract/on-etcd.test.ts` has what does not. */
 import { basename } from 'node:path';
 import { type ActorSource, defineServiceActor } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+import { environmentOf, PostgresStore } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { EventLoopRunner } from '../src/compute/event-loop/event-loop-runner.ts';
 import { defineWorkerActor, workersName } from '../src/compute/worker-actor.ts';
 import {
   AvailableKv,
+  DurableActors,
+  defineDurableActor,
   defineTask,
   Files,
   Jobs,
@@ -158,6 +160,56 @@ async function startWorker(run: InstancesRun, tasks: readonly Task[]): Promise<[
 }
 
 const taskAt = (index: number): URL => new URL(`${index}.js`, import.meta.url);
+
+test('an instance falls quiet soon after a job, and runs the next one', () =>
+  simulateInstances(options, async (run) => {
+    const [jobs] = await startWorker(run, [(input: number) => 2 * input]);
+    for (const input of [1, 2]) {
+      expect(await jobs.run(taskAt(0), input)).toBe(2 * input);
+      await run.sleep(12_000);
+      const { revision } = run.etcd.data;
+      await run.sleep(5_000);
+      expect(run.etcd.data.revision).toBe(revision);
+    }
+  }));
+
+test.each([
+  ['Kv', Kv.open],
+  ['Locks', Locks.open],
+])('%s.open waits for the data of the shards', (_, open) =>
+  simulateInstances({ ...options, engine: 'postgres' }, async (run) => {
+    const kv = await Kv.open(await run.start(), { shards: 2 });
+    for (const count of range(150)) await kv.put('key', count);
+    const { data } = run.postgres;
+    const fetch = data.fetch.bind(data);
+    data.fetch = (wanted) => fetch(wanted.slice(0, 1));
+    const next = await run.start();
+    await open(next);
+    expect([...next.replicas.values()].map(({ hasJoined }) => hasJoined)).toEqual([true, true, true, true]);
+  }),
+);
+
+test('an instance that waits for its turn at an actor polls PostgreSQL quickly, and only then', () => {
+  const counter = defineDurableActor({ state: { count: 0 }, methods: { add: ({ state }) => ++state.count } });
+  return simulateInstances({ ...options, engine: 'postgres', stateMachines: { counter } }, async (run) => {
+    const all = await Promise.all(
+      range(3).map(async () => DurableActors.open((await run.start()).cluster, 'counter', counter)),
+    );
+    const expectNews = vi.spyOn(PostgresStore.prototype, 'expectNews');
+    onTestFinished(() => expectNews.mockRestore());
+    const callsOf = (idOf: (instance: number) => string) =>
+      Promise.all(
+        all.map(async (actors, instance) => {
+          for (const _ of range(30)) await actors.at(idOf(instance)).add();
+        }),
+      );
+    await callsOf(String);
+    expect(expectNews).not.toHaveBeenCalled();
+    await callsOf(() => 'hot');
+    expect(expectNews).toHaveBeenCalled();
+    expect(await all[0]?.get('hot')).toEqual({ count: 90 });
+  });
+});
 
 test('every instance takes tasks, and those of a dead one move to the others', () =>
   simulateInstances(options, async (run) => {

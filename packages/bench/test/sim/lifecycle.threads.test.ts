@@ -246,17 +246,15 @@ describe('seeds that have found a fault', () => {
     const plan: Plan = { way: 'machines', features: ['bank'] };
     await reaching(31130100, plan, /the clock of b is off by -1 h/);
   });
-});
 
-// This fault is not fixed yet. Once it is, the case belongs among the seeds above.
-test('on PostgreSQL, a write can wait for seconds after an overload of slow commands', async () => {
-  const plan: Plan = {
-    way: 'postgres',
-    features: ['bank', 'earlyElections', 'loadsAhead'],
-    slowWork: 'commands',
-    drill: 'crashAnyMember',
-    lastingFault: 'drift',
-  };
-  const result: LifecycleResult = await pool.run({ seed: 95000016, plan }, { name: 'simulateLifecycle' });
-  expect(result.violation).toMatch(/a write after the overload has taken/);
+  test('an instance that verifies its snapshots does not fall behind the slow commands of the others', async () => {
+    const plan: Plan = {
+      way: 'postgres',
+      features: ['bank', 'earlyElections', 'loadsAhead'],
+      slowWork: 'commands',
+      drill: 'crashAnyMember',
+      lastingFault: 'drift',
+    };
+    await passing(95000016, plan);
+  });
 });

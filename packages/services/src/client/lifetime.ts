@@ -5,13 +5,15 @@ import { CodedError, disposalNote } from '@quorate/core';
 import { withCaller } from '@quorate/core/internal';
 import { invalid } from '../limits.ts';
 import { Call, type CallLimits } from './call.ts';
-import type { ServiceGroup } from './service-group.ts';
+import { type ServiceGroup, servicesGroupName } from './service-group.ts';
 
 /** The call that opens a service. @throws CodedError ERR_OPTION_INVALID */
 export function openingCall(cluster: GroupSource, options: CallOptions, names: readonly string[]): Call {
-  const timeoutMs = timeoutMsOf(options, names);
+  const usualMs = timeoutMsOf(options, names);
   if (typeof cluster?.openGroup !== 'function')
     throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
+  const timeoutMs =
+    options.timeoutMs ?? environmentOf(cluster).loadTimeoutMsOf?.(servicesGroupName) ?? usualMs;
   return new Call(cluster.clock, { ...options, timeoutMs }, cluster).endsWith(cluster.stopped);
 }
 

@@ -1,6 +1,7 @@
 /** The groups that hold the keys and locks of a cluster, and which of them has a name. All services of a client share it. */
-import type { GroupSource } from '@quorate/consensus';
+import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
+import { hasCode } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { commandKind } from '../message.ts';
@@ -63,6 +64,19 @@ export class Shards {
   /** Whether this client may only read, so that it can neither claim nor lock keys. */
   get isReadOnly(): boolean {
     return this.root.environment.lacksOnServices?.('write') === true;
+  }
+
+  /** On a store, waits for the data of the shards, so that the first calls do not have to. */
+  async untilLoaded(cluster: GroupSource, { timeoutMs, signal }: CallOptions, call: Call): Promise<void> {
+    if (this.isRootAlone || this.root.environment.hasPeers) return;
+    const limits = timeoutMs === undefined ? { ...(signal && { signal }) } : call.remaining();
+    const opening = this.#groups.map(({ name }) => ServiceGroup.open(cluster, name, limits));
+    for (const outcome of await Promise.allSettled(opening)) {
+      // A shard that has failed leaves the others usable, and so does one that is late for the caller's own timeout.
+      const error = outcome.status === 'rejected' ? outcome.reason : undefined;
+      if (timeoutMs === undefined && hasCode(error, 'ERR_NO_QUORUM')) throw error;
+    }
+    if (signal?.aborted === true || cluster.stopped.aborted) call.throwIfAborted();
   }
 
   at(shard: number): ServiceGroup {

@@ -161,6 +161,35 @@ test('a restore of only the rows is a break too', async () => {
   expect(await breaksIn(server)).not.toBe('[]');
 });
 
+test('an instance serves no mixed state if the database is restored in the middle of its load', async () => {
+  await using server = await RealPostgres.start();
+  const names = Array.from({ length: 24 }, (_, at) => `photos/${at}`);
+  const first = await startInstance(server.url);
+  const fill = async (byte: number): Promise<void> => {
+    const kv = await Kv.open(first, patient);
+    for (const name of names) await kv.put(name, new Uint8Array(250_000).fill(byte), patient);
+  };
+  const bytesIn = async (cluster: Cluster): Promise<unknown[]> => {
+    const kv = await Kv.open(cluster);
+    return Promise.all(names.map(async (name) => (await kv.get<Uint8Array>(name, patient))?.value.at(-1)));
+  };
+  await fill(1);
+  const dump = join(server.folder, 'dump');
+  await server.tool('pg_dump', '--format=custom', `--file=${dump}`, 'shop');
+  await fill(2);
+  await first.stop();
+
+  const address = await addressOf(server);
+  const held = address.holdAfter(2_000_000);
+  const loading = startInstance(urlOf(address)).then(bytesIn);
+  const outcome = expect(loading).rejects.toMatchObject({ code: 'ERR_STATE_DIVERGED' });
+  const release = await held;
+  await server.tool('pg_restore', '--clean', '--dbname=shop', dump);
+  release();
+  await outcome;
+  expect(await bytesIn(await startInstance(server.url))).toEqual(names.map(() => 1));
+});
+
 test('a restarted thread notices that a disk image was put back', async () => {
   await using server = await RealPostgres.start();
   const address = await addressOf(server);

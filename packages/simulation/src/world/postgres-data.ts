@@ -2,6 +2,7 @@
 import {
   type Change,
   type Facts,
+  fetchedBytes,
   type Item,
   type Operation,
   presenceMs,
@@ -132,6 +133,17 @@ export class PostgresData {
         operations.flatMap((one) => this.#find(one, atRevision)).map(entryOf),
       ]),
     };
+  }
+
+  /** See the statement `fetch`. */
+  fetch(wanted: readonly (readonly [key: string, revision: number])[]): string[][] {
+    let bytes = 0;
+    return wanted.flatMap(([key, revision], at) => {
+      const stored = this.keys.get(key);
+      if (stored?.revision !== revision || bytes >= fetchedBytes) return [];
+      bytes += stored.value.byteLength;
+      return [[String(at + 1), Buffer.from(stored.value).toString('base64')]];
+    });
   }
 
   #find(one: Item['operations'][number], atRevision: number | undefined): Stored[] {

@@ -79,10 +79,15 @@ export class SimulatedPostgres {
           const arrive = (): unknown => {
             if (this.isDown) return;
             if (session.start !== this.#starts || this.refused.has(process)) return back(destroy);
-            const row = this.#execute(session, text, values).map((one) =>
-              one === null ? one : JSON.stringify(one),
-            );
-            return isReset || back(() => resolve({ rows: [row] }));
+            const rows =
+              text === statements.fetch
+                ? this.#fetch(values)
+                : [
+                    this.#execute(session, text, values).map((one) =>
+                      one === null ? one : JSON.stringify(one),
+                    ),
+                  ];
+            return isReset || back(() => resolve({ rows }));
           };
           if (isReset) back(destroy);
           clock.output(() =>
@@ -112,14 +117,22 @@ export class SimulatedPostgres {
     const caller = { writer: String(values[1]), seen: parsed(2), since: parsed(3) };
     if (text === statements.read) return [null, null, data.read(caller, parsed(4), session.frozenAt)];
     const writes: Item[] = parsed(5);
-    const nowMs = this.#clock.wallMs();
-    const server = { process: String(this.#starts), timeline: String(this.#timeline), nowMs };
+    const server = this.#server;
     const facts = data.admit(server, { ...caller, change: parsed(7), hasWrites: writes.length > 0 });
     if (facts !== null) return [facts, null, null];
     const written = writes.map((item) =>
-      data.write(caller.writer, item, new Uint8Array(values[6] as Uint8Array), nowMs),
+      data.write(caller.writer, item, new Uint8Array(values[6] as Uint8Array), server.nowMs),
     );
     return [null, written, data.read(caller, parsed(4))];
+  }
+
+  #fetch([, wanted, seen]: readonly unknown[]): string[][] {
+    const caller = { seen: JSON.parse(String(seen)), change: null, hasWrites: false };
+    return this.data.admit(this.#server, caller) === null ? this.data.fetch(JSON.parse(String(wanted))) : [];
+  }
+
+  get #server() {
+    return { process: String(this.#starts), timeline: String(this.#timeline), nowMs: this.#clock.wallMs() };
   }
 
   #latencyMs(): number {

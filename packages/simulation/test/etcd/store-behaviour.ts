@@ -136,6 +136,22 @@ export function testStore(
   });
 
   holdsOn('postgres')(
+    'a fetch ends before a value that has changed, and with the value that fills its page',
+    async ({ store, prefix }) => {
+      const write = async (name: string, value: Uint8Array) => {
+        const key = prefix + name;
+        return { key, revision: (await store.transact([], [{ put: key, value }])).revision };
+      };
+      const small = [await write('b', Uint8Array.of(1)), await write('a', Uint8Array.of(0, 255))];
+      const changed = await write('c', Uint8Array.of(2));
+      const current = await write('c', Uint8Array.of(3));
+      expect(await store.fetch?.([...small, changed, current])).toEqual([Buffer.of(1), Buffer.of(0, 255)]);
+      const large = await write('large', new Uint8Array(1_200_000));
+      expect((await store.fetch?.(Array(6).fill(large)))?.length).toBe(4);
+    },
+  );
+
+  holdsOn('postgres')(
     'a frozen store reads one revision, and cannot write',
     async ({ store, prefix, open }) => {
       const [a, b, c] = [`${prefix}a`, `${prefix}b`, `${prefix}c`];

@@ -42,6 +42,36 @@ test('etcd keeps two snapshots and the records since the older one, however long
     expect(await read(await run.start())).toEqual(ids);
   }));
 
+test('a state that has shrunk gets small snapshots without further writes', () => {
+  const ballast = defineStateMachine<number, null, null, number>({ version: 1 }, () => {
+    let bytes = 0;
+    return {
+      apply(given) {
+        bytes = given;
+        return null;
+      },
+      query: () => bytes,
+      digest: () => bytes,
+      snapshot: () => ({ ballast: new Uint8Array(bytes) }),
+      restore(saved) {
+        bytes = (saved as { ballast: Uint8Array }).ballast.length;
+      },
+    };
+  });
+  return simulateInstances({ ...options, stateMachine: ballast }, async (run) => {
+    const instance = await run.start();
+    const sizes = () => snapshotsIn(run).map(({ sizeBytes }) => sizeBytes > 100_000);
+    while (sizes().length === 0) await instance.group.propose(200_000);
+    await instance.group.propose(150_000);
+    await run.sleep(25_000);
+    expect(sizes()).toEqual([true]);
+    await instance.group.propose(10);
+    await run.sleep(25_000);
+    expect([sizes(), run.etcd.data.under(keys.chunks).length]).toEqual([[false, false], 2]);
+    expect(await (await run.start()).group.query(null)).toBe(10);
+  });
+});
+
 // The claim, two chunks, and the publication.
 test.each([1, 2, 3, 4].flatMap((step) => [['kill', step] as const, ['pause', step] as const]))(
   'another instance takes over from a saver that gets a %s at step %i',

@@ -97,6 +97,8 @@ export interface NamedGroupsParts {
   readonly memberModules?: () => MemberModules | undefined;
   /** Whether all nodes and callers are in this process, and so of one release. Default false. */
   readonly isSelfContained?: () => boolean;
+  /** See `Host.loadTimeoutMs`. */
+  readonly loadTimeoutMs?: () => number | undefined;
   readonly clock: Clock;
   /** Default: the built-in names and URLs. */
   readonly algorithms?: () => AlgorithmRules;
@@ -179,6 +181,13 @@ export class NamedGroups {
     if (group === undefined) return undefined;
     if (group.placement !== undefined) this.placed.note(group.number);
     return queryActors(this.#parts.client(group.number), query, options);
+  }
+
+  /** @internal See `Environment.loadTimeoutMsOf`. */
+  loadTimeoutMsOf(name: string): number | undefined {
+    const timeoutMs = this.#parts.loadTimeoutMs?.();
+    if (timeoutMs === undefined || this.#opened.has(this.numberOf(name) ?? 0)) return undefined;
+    return Math.max(timeoutMs, timeoutMsOf({}));
   }
 
   /** @internal See `Environment.untilLoaded`. */
@@ -297,7 +306,9 @@ export class NamedGroups {
         : await this.operations.atOnce({ ...callOptions, timeoutMs: loadWithinMs }, (operation) =>
             this.#versionOf(own, name, operation),
           );
-    return this.operations.atOnce(callOptions, async (operation) => {
+    const timeoutMs = callOptions.timeoutMs ?? (waitForLeader ? this.loadTimeoutMsOf(name) : undefined);
+    const limits = { ...callOptions, ...(timeoutMs !== undefined && { timeoutMs }) };
+    return this.operations.atOnce(limits, async (operation) => {
       const machine = own ?? (await this.#machineOfMembers(name, key, { version, waitForLeader }, operation));
       const module = {
         name,
@@ -345,7 +356,11 @@ export class NamedGroups {
   async #awaitLeader({ name, number }: NamedGroup, operation: AdminOperation): Promise<void> {
     if (this.#opened.has(number)) return;
     const client = this.#parts.client(number);
-    const line = `group ${name} exists, but had no leader in time`;
+    const isOnStore = this.#parts.loadTimeoutMs?.() !== undefined;
+    const line = isOnStore
+      ? `group ${name} was not loaded within timeoutMs, whose default here is the option startTimeoutMs`
+      : `group ${name} exists, but had no leader in time`;
+    const late = (): CodedError => unanswered('ERR_NO_QUORUM', line, client.outages(), { name });
     const memberModules = this.#parts.memberModules?.();
     let timer: Timer | undefined;
     const askMembers = (): void => {
@@ -354,12 +369,12 @@ export class NamedGroups {
     };
     if (memberModules !== undefined && client.leader === undefined) askMembers();
     try {
-      await operation.wait(
-        () => client.serving(operation.signal),
-        () => unanswered('ERR_NO_QUORUM', line, client.outages(), { name }),
-      );
+      await operation.wait(() => client.serving(operation.signal), late);
       this.#opened.add(number);
     } catch (error) {
+      // The group is known to exist, so no outcome is in doubt.
+      const isLate = hasCode(error, 'ERR_OUTCOME_UNKNOWN') && operation.clock.nowMs() >= operation.deadlineMs;
+      if (isOnStore && isLate) throw late();
       if (!hasCode(error, 'ERR_NOT_FOUND')) throw error;
     } finally {
       timer?.cancel();

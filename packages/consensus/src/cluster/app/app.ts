@@ -77,6 +77,7 @@ export class App {
       callerVersions: this.registry.all('callerVersions'),
       memberModules: () => this.#network?.reports,
       isSelfContained: () => host().isSelfContained === true,
+      loadTimeoutMs: () => host().loadTimeoutMs,
       algorithms: () => ({ protocols, isNetworked: host().tuning.isNetworked === true }),
       nodes: () => host().nodes,
       recorded: (group) => {
@@ -112,6 +113,7 @@ export class App {
       versionInForceOf: (name, options) => this.connection.named.versionInForceOf(name, options),
       queryActors: (...given) => this.connection.named.queryActors(...given),
       openedVersionOf: (name) => this.connection.named.openedVersionOf(name),
+      loadTimeoutMsOf: (name) => this.connection.named.loadTimeoutMsOf(name),
       ...(platformOf(clock).loadsHandlersAhead && {
         untilLoaded: (name, options) => this.connection.named.untilLoaded(name, options),
       }),

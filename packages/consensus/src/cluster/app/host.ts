@@ -79,6 +79,8 @@ export interface Host extends HostView, HostCalls {
   readonly sharedActors?: readonly string[] | undefined;
   /** Whether all nodes and all callers are in this process. Default false. */
   readonly isSelfContained?: boolean;
+  /** Set if the data of a named group is loaded only after the start. It limits how long that may take. */
+  readonly loadTimeoutMs?: number;
   /** For the nodes of a shared directory, which upgrade nothing before the first call. */
   noteGuests?(guests: GuestVersions): void;
   /** Called when a replica has failed. */

@@ -40,6 +40,7 @@ function reasonOf(node: NodeId, { nodes, isConfirmed, targets }: ReadinessFindin
   const roles = nodes.get(node) ?? 'is not running';
   if (typeof roles === 'string') return roles;
   if (roles.failure !== null) return `has failed (${roles.failure.code}: ${roles.failure.message})`;
+  if (roles.loading !== undefined) return roles.loading;
   if (!isConfirmed) return 'runs, but the default group has no leader with a quorum';
   const isNamed = (client: Client): boolean => client.epoch?.members.includes(node) === true;
   for (const [client, index] of [...targets].filter(([one]) => isNamed(one) && !one.isRemoved)) {

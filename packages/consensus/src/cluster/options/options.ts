@@ -118,7 +118,8 @@ export interface ClusterOptions extends NetworkOptions {
   readonly segmentBytes?: number;
   /**
    * How long `Cluster.start` waits for a majority of the nodes to recover their data; whole milliseconds, 1,000 to
-   * 86,400,000. A long log needs more. Default 60,000.
+   * 86,400,000. A long log needs more. On PostgreSQL and etcd it is also the default timeout for opening a group or a
+   * service, which waits for its data. Default 60,000.
    */
   readonly startTimeoutMs?: number;
   /** How long `stop` may take; whole milliseconds, 1,000 to 600,000. Default 10,000. */

@@ -19,6 +19,9 @@ export interface Stored {
   readonly version: number;
 }
 
+/** One write of a key. */
+export type Written = Pick<Stored, 'key' | 'revision'>;
+
 /** Holds if the key was last written at this revision; with 0, if it does not exist. */
 export interface Guard {
   readonly key: string;
@@ -116,6 +119,15 @@ export interface Store {
   /** The keys with this prefix in key order. Each page is a linearizable read of its own. */
   scan(prefix: string, options: ScanOptions): AsyncIterable<Stored>;
   /**
+   * A cheaper way to read many values whose revisions an earlier request has returned. It resolves with those of the first
+   * few writes, or with none if the first is missing or in doubt. The caller then has to ask by `transact`.
+   */
+  fetch?(writes: readonly Written[]): Promise<readonly Uint8Array[]>;
+  /** Whether a watch ends rather than leaving out the latest put of a key or falling silent. Default false. */
+  readonly hasReliableWatches?: boolean;
+  /** For a store whose watches poll: a call is waiting for the next write of another instance. */
+  expectNews?(): void;
+  /**
    * Reports the puts from revision `from` on. It is only a hint: it may lose and repeat them, or fall silent.
    * @param ended called at most once, when the watch breaks: for example, `from` is compacted or the member changes
    * @returns a function that cancels the watch; neither callback is called afterwards
@@ -144,7 +156,7 @@ export interface Store {
 }
 
 /** What it takes to read and write keys, without following them. */
-export type StoreRequests = Pick<Store, 'transact' | 'scan'>;
+export type StoreRequests = Pick<Store, 'transact' | 'scan' | 'fetch'>;
 
 /** The first key after all keys with this prefix. */
 export function endOf(prefix: string): string {

@@ -54,6 +54,8 @@ export interface EffectUser {
   prepare(commands: readonly unknown[], proposing: Proposing): Prepared | Promise<Prepared>;
   /** Called for a wake, and before the commands of a batch that is not a duplicate. It must be deterministic. */
   store(effects: Uint8Array | undefined, context: WakeContext, isWake: boolean): void;
+  /** On a store: whether calls of this replica wait until another has proposed its own. */
+  awaitsTurn?(): boolean;
 }
 
 /** Adds the effects to a stamped payload that is about to be proposed. */

@@ -40,6 +40,8 @@ export interface LogView {
 const pageBytes = 4 * 2 ** 20;
 const pageRecordsMin = 8;
 const pageRecordsMax = 64;
+/** A store that can fetch limits the bytes of a page itself. */
+const fetchedRecordsMax = 2_048;
 
 /** Holds for as long as the store has the record, and with it the history that led there. */
 export function anchorOf({ key, revision }: Place): Guard[] {
@@ -89,22 +91,24 @@ export async function* readRecords(
   places: readonly RecordPlace[],
 ): AsyncGenerator<readonly LogRecord[]> {
   for (let at = 0, wanted = pageRecordsMin; at < places.length; ) {
-    const page = places.slice(at, at + wanted);
-    const { found } = await store.transact(
-      [],
-      page.map(({ key }) => ({ get: key })),
-      { isBulk: true },
-    );
-    const records = page.map((place) => {
-      const stored = found.get(place.key);
-      if (stored?.revision === place.revision) return { ...place, value: stored.value };
-      throw new CodedError('ERR_CONFLICT', `${place.key} was trimmed while the log was read`, {});
-    });
-    at += page.length;
-    const largestBytes = Math.max(...records.map(({ value }) => value.byteLength));
+    const fetched = store.fetch && (await store.fetch(places.slice(at, at + fetchedRecordsMax)));
+    const values = fetched?.length ? fetched : await getRecords(store, places.slice(at, at + wanted));
+    const records = values.map((value, number) => ({ ...(places[at + number] as RecordPlace), value }));
+    at += records.length;
+    const largestBytes = Math.max(...values.map(({ byteLength }) => byteLength));
     wanted = Math.min(Math.ceil(pageBytes / largestBytes), pageRecordsMax);
     yield records;
   }
+}
+
+async function getRecords(store: StoreRequests, places: readonly RecordPlace[]): Promise<Uint8Array[]> {
+  const gets = places.map(({ key }) => ({ get: key }));
+  const { found } = await store.transact([], gets, { isBulk: true });
+  return places.map(({ key, revision }) => {
+    const stored = found.get(key);
+    if (stored?.revision === revision) return stored.value;
+    throw new CodedError('ERR_CONFLICT', `${key} was trimmed while the log was read`, {});
+  });
 }
 
 /**

@@ -5,7 +5,13 @@
 import type { ActorRef, Clock, NodeId, Random } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import type { ClientRequest, ReplicaStatus } from '../../format/message.ts';
-import { etcdCommandBytesMax, localNodeName, notOnEtcd, operatedByEtcd } from '../../format/on-etcd.ts';
+import {
+  type Engine,
+  etcdCommandBytesMax,
+  localNodeName,
+  notOnEtcd,
+  operatedByEtcd,
+} from '../../format/on-etcd.ts';
 import { encodeCreateGroup, isBatch, payloadIdentity } from '../../format/payload.ts';
 import type { ReplicaTuning } from '../../format/tuning.ts';
 import { unappliedProblem } from '../../format/unapplied-entry.ts';
@@ -48,6 +54,7 @@ import type { WatchedStore } from './watched-store.ts';
 /** What all replicas of an instance share. */
 export interface SharedReplicaParts extends Pick<GateUpgradeParts, 'isTool' | 'upgradeDelayMs'> {
   readonly store: WatchedStore;
+  readonly engine: Engine;
   readonly seen: SeenRecord;
   readonly instances: Instances;
   readonly clocks: WallSource;
@@ -217,6 +224,7 @@ export class EngineReplica {
       log,
       feed,
       marks,
+      wake,
       standInMs,
       everyBytes: tuning.snapshotEveryBytes,
     });
@@ -236,6 +244,11 @@ export class EngineReplica {
   /** Until then the state has not been checked against the mark, and must not be read. */
   get hasJoined(): boolean {
     return this.#joins > 0;
+  }
+
+  /** How far it has come. Undefined once it has joined, and if it has found no data. */
+  get loading(): string | undefined {
+    return this.hasJoined ? undefined : this.#log.progress.describe(this.#feed.reached.place.count);
   }
 
   /** Resolves when the snapshot that is being written, if any, has ended. */
@@ -363,6 +376,7 @@ export class EngineReplica {
     this.#marks.reached(count);
     this.#saver.reached(reached);
     if (!this.#mayWrite) return;
+    if (state.effects?.awaitsTurn?.() === true) this.#parts.store.expectNews();
     this.#reviewSnapshot();
   }
 

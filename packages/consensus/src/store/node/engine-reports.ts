@@ -29,6 +29,12 @@ export function metricsOf(slots: readonly GroupSlot[], store: WatchedStore, coun
   return { ...sums, ...store.metrics() };
 }
 
+/** As the rest of a sentence that begins with the node's name. */
+export function describeLoading(slots: readonly GroupSlot[]): string | undefined {
+  const [first, ...others] = slots.flatMap(({ loading }) => loading ?? []);
+  return first && `is loading ${first}${others.length === 0 ? '' : ` and ${others.length} more`}`;
+}
+
 /** The node is its own quorum in each group whose log it follows. */
 export function rolesOf(slots: readonly GroupSlot[], store: WatchedStore): NodeRoles | string {
   const [voting, failed]: [number[], number[]] = [[], []];
@@ -45,6 +51,7 @@ export function rolesOf(slots: readonly GroupSlot[], store: WatchedStore): NodeR
   }
   const starting = slots.filter(({ isStarting }) => isStarting).map(({ group }) => group);
   const next = slots.find(({ group }) => group === 0)?.replica?.state.catalog.nextNumber;
+  const loading = describeLoading(slots);
   const outage = failure === null ? store.outage : undefined;
   return (
     outage ?? {
@@ -54,8 +61,9 @@ export function rolesOf(slots: readonly GroupSlot[], store: WatchedStore): NodeR
       failed,
       failure,
       ...(next !== undefined && { newGroupsFrom: Math.min(next, ...starting) }),
+      ...(loading !== undefined && { loading }),
       syncingForMs: 0,
-      problems: slots.flatMap(({ replica }) => replica?.problem ?? []).slice(0, 1),
+      problems: [loading ?? [], ...slots.map(({ replica }) => replica?.problem ?? [])].flat().slice(0, 1),
       warnings: store.quota.warnings,
     }
   );

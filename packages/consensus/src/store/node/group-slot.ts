@@ -12,7 +12,7 @@ import { isClientRequest, type ReplicaStatus } from '../../format/message.ts';
 import { decodeReplicaMessage } from '../../format/message-codec.ts';
 import { describeGroup } from '../../format/names.ts';
 import { groupStartMsMax } from '../../format/node-message.ts';
-import { type Engine, localNodeName } from '../../format/on-etcd.ts';
+import { localNodeName } from '../../format/on-etcd.ts';
 import { keysOf } from '../../platform/stores/keys.ts';
 import type { LogIndex, Reign } from '../../protocols/protocol.ts';
 import { answerAsStopped, HandledRequests, StatusWatchers } from '../../replication/replica/clients.ts';
@@ -25,7 +25,6 @@ import { EngineReplica, rejectChange, type SharedReplicaParts } from './engine-r
 export interface SharedSlotParts extends SharedReplicaParts {
   /** The option `prefix`. */
   readonly prefixName: string;
-  readonly engine: Engine;
   /** Repeats `work` for as long as the store fails. */
   readonly retrying: <T>(work: () => Promise<T>) => Promise<T>;
   /** Lets a checker look inside. */
@@ -73,6 +72,12 @@ export class GroupSlot {
   get isStarting(): boolean {
     const isNew = this.#context.clock.nowMs() < this.#madeAtMs + groupStartMsMax;
     return isNew && this.group !== 0 && !this.#isEnded && this.status().role !== 'leader';
+  }
+
+  /** The group, and how far the loading of its data has come. */
+  get loading(): string | undefined {
+    const progress = this.#replica?.loading;
+    return progress && `${describeGroup(this.#parts.entry?.name ?? this.group)} (${progress})`;
   }
 
   behavior(): Behavior<unknown, void> {

@@ -9,7 +9,7 @@
 import { atDeadline, type Clock, CodedError, hasCode, type Random, type Timer } from '@quorate/core';
 import { backoffMs } from '@quorate/core/internal';
 import type { Keys } from '../../platform/stores/keys.ts';
-import type { Guard, Operation, Outcome, Store, Stored } from '../../platform/stores/store.ts';
+import type { Guard, Operation, Outcome, Stored } from '../../platform/stores/store.ts';
 import {
   decodeMark,
   decodeSnapshots,
@@ -31,8 +31,9 @@ import {
   readRecords,
 } from '../log/read-log.ts';
 import type { SeenRecord } from '../log/seen-record.ts';
+import { LoadProgress } from './load-progress.ts';
 import { LogCursor } from './log-cursor.ts';
-import { isTemporary } from './watched-store.ts';
+import { isTemporary, type WatchedStore } from './watched-store.ts';
 
 /** What a replica has to handle in this order. */
 export type LogItem =
@@ -55,7 +56,6 @@ interface OwnConnection extends Connection {
   knownCount: number;
   hasHeard: boolean;
   endWatch?: () => void;
-  poll?: Timer;
   stall?: Timer | undefined;
 }
 
@@ -69,7 +69,7 @@ export interface LogReader {
 }
 
 export interface SharedLogParts {
-  readonly store: Store;
+  readonly store: WatchedStore;
   readonly keys: Keys;
   readonly group: number;
   readonly prefix: Prefix;
@@ -95,13 +95,14 @@ export interface Claim {
   readonly seenAtMs: number;
 }
 
-const pollEveryMs = 1_000;
 /** A watch that reports nothing for this long, although records are known to exist, has fallen silent. */
 const stallMs = 1_000;
 const retryMsMin = 10;
 const retryMsMax = 1_000;
 
 export class SharedLog {
+  /** Of the latest join. */
+  readonly progress = new LoadProgress();
   readonly #parts: SharedLogParts;
   readonly #cursor = new LogCursor();
   #connection: OwnConnection | undefined;
@@ -236,7 +237,7 @@ export class SharedLog {
     const { store, keys, prefix, seen, reader, replica } = this.#parts;
     await reader.room();
     const { control, gate, snapshot, damaged, places } = await readLog(
-      store,
+      this.progress.counting(store, keys),
       keys,
       prefix.id,
       this.#cursor.last,
@@ -282,7 +283,7 @@ export class SharedLog {
       (puts) => this.#guarded(() => this.#watched(connection, puts)),
       () => this.#lose(connection),
     );
-    this.#pollLater(connection);
+    this.#poll(connection).catch((error: unknown) => this.#parts.replica.fail(error));
   }
 
   #lose(connection: OwnConnection): void {
@@ -295,7 +296,6 @@ export class SharedLog {
   #leave(connection: OwnConnection): void {
     this.#connection = undefined;
     connection.isOpen = false;
-    connection.poll?.cancel();
     connection.stall?.cancel();
     connection.endWatch?.();
   }
@@ -368,20 +368,20 @@ export class SharedLog {
   }
 
   /** A watch may fall silent without an error. The guards of the poll also find a changed gate or `id`. */
-  #pollLater(connection: OwnConnection): void {
-    const { keys, clock } = this.#parts;
-    connection.poll = clock.after(pollEveryMs, async () => {
-      const gets = [keys.mark, keys.saving, keys.snapshot].map((get) => ({ get }));
+  async #poll(connection: OwnConnection): Promise<void> {
+    const { keys, store } = this.#parts;
+    const gets = [keys.mark, keys.saving, keys.snapshot].map((get) => ({ get }));
+    for (let polledAt: number | undefined; ; ) {
+      const seen = await store.nextLook();
+      if (!connection.isOpen) return;
+      if (seen === undefined) return this.#lose(connection);
+      if (seen === polledAt) continue;
       const outcome = await this.#request([], gets);
       if (outcome === undefined || !connection.isOpen) return;
-      this.#guarded(() => {
-        for (const stored of outcome.found.values()) {
-          if (stored.key === keys.head) this.#expect(connection, stored.version);
-          else if (stored.key === keys.mark) this.#takeMark(stored);
-        }
-        this.#pollLater(connection);
-      });
-    });
+      this.#expect(connection, outcome.found.get(keys.head)?.version ?? 0);
+      const mark = outcome.found.get(keys.mark);
+      polledAt = mark === undefined || this.#takeMark(mark) ? seen : undefined;
+    }
   }
 
   /** The watch has to make progress until it has reported `count` records. */

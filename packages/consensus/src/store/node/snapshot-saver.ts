@@ -7,6 +7,7 @@
  */
 import { type Clock, hasCode, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
+import type { Engine } from '../../format/on-etcd.ts';
 import { chunksOf, type Keys } from '../../platform/stores/keys.ts';
 import { endOf, type Guard, type Operation, operationsMax } from '../../platform/stores/store.ts';
 import { SnapshotAhead } from '../../replication/replica/snapshots/snapshot-ahead.ts';
@@ -26,12 +27,15 @@ import { isTemporary, type WatchedStore } from './watched-store.ts';
 export interface SnapshotSaverParts {
   readonly clock: Clock;
   readonly store: Pick<WatchedStore, 'scan' | 'transact' | 'lastFullAtMs' | 'quota'>;
+  readonly engine: Engine;
   readonly keys: Keys;
   readonly writer: string;
   readonly state: ReplicatedState;
   readonly log: Pick<SharedLog, 'write' | 'saved' | 'claim'>;
-  readonly feed: Pick<RecordFeed, 'reached' | 'isSettled' | 'applyQueue'>;
+  readonly feed: Pick<RecordFeed, 'reached' | 'isSettled' | 'applyQueue' | 'waitingForMs'>;
   readonly marks: Pick<Marks, 'next' | 'confirm'>;
+  /** Proposes an entry without a command. */
+  readonly wake: () => void;
   readonly everyBytes: number;
   /** After this time without a record of its own, an instance stands in for the writer of the last one. */
   readonly standInMs: number;
@@ -57,8 +61,12 @@ const publishAttemptsMax = 30;
 const publishPauseMs = 50;
 /** When the log has so many times its intended size, a trial ends early: short-lived instances would never finish one. */
 const overdueFactor = 4;
-/** A snapshot for slow commands has to save this much, because it counts towards the quota until etcd is compacted. */
-const replayMsPerByte = 2_000 / 2 ** 20;
+/** How much replay a snapshot has to save. On etcd it counts towards the quota until the next compaction. */
+const replayMsPerMiB: Record<Engine, number> = { etcd: 2_000, postgres: 100 };
+/** A large state is measured this often at most, to see whether it has shrunk, and for this share of the time. */
+const weighing = { everyMs: 20_000, share: 0.01 };
+/** An instance whose records wait for longer is behind the others. */
+const behindMs = 1_000;
 
 /** Another instance has saved a snapshot or taken the claim or the space, or the replica has stopped. */
 class Overtaken extends Error {}
@@ -78,6 +86,8 @@ export class SnapshotSaver {
   #tooLargeSinceMs: number | undefined;
   /** The weight of the records since the trial of this version began, and `unsavedMs` at that time. */
   #trial: { readonly version: number; readonly fromMs: number; bytes: number } | undefined;
+  /** The record after which the size of the state was last known, and when it may be measured again. */
+  #weighed: { readonly count: number; readonly againAtMs: number };
   #toldFailure: unknown;
   /** Set while a claim waits for the end of a record. */
   #atNextRecord: (() => void) | undefined;
@@ -87,6 +97,7 @@ export class SnapshotSaver {
 
   constructor(parts: SnapshotSaverParts) {
     this.#parts = parts;
+    this.#weighed = { count: 0, againAtMs: parts.clock.nowMs() + weighing.everyMs };
   }
 
   reached({ place, weightBytes }: Reached): void {
@@ -133,6 +144,10 @@ export class SnapshotSaver {
     if (!isDue && this.#tooLargeSinceMs !== undefined) this.#releaseSpace();
     if (!isDue && store.quota.isFull && this.#work === undefined && nowMs >= this.#notBeforeMs)
       this.#begin(() => this.#shrink(this.#claimGuards(gate)));
+    if (!isDue && this.#mayHaveShrunk(nowMs)) this.#begin(() => this.#weigh());
+    const isOverdue = bytes >= overdueFactor * dueBytes || state.unsavedMs >= overdueFactor * slowTrialMs;
+    if (!isOverdue && !this.#isFinishing && !feed.reached.isOwn && feed.waitingForMs > behindMs)
+      this.#catchUpFirst();
     if (this.#hasFailedTrial() || this.#dueSinceMs === undefined || this.#work !== undefined) return;
     const isWanted = this.#wantedCount > afterCount;
     const isLastChance = isWanted && this.#isFinishing;
@@ -193,10 +208,40 @@ export class SnapshotSaver {
   }
 
   #isDueByTime(): boolean {
-    const { store, state, log } = this.#parts;
-    return (
-      isDueByTime(state, replayMsPerByte * (log.saved.newest?.sizeBytes ?? 0)) && store.quota.hasSpareRoom
-    );
+    const { store, engine, state, log } = this.#parts;
+    const worthMs = (replayMsPerMiB[engine] * (log.saved.newest?.sizeBytes ?? 0)) / 2 ** 20;
+    return isDueByTime(state, worthMs) && store.quota.hasSpareRoom;
+  }
+
+  /**
+   * A comparison applies every command twice, and the other instances admit commands at their own speed. So this one
+   * would fall further and further behind. It gains no trust by giving the comparison up, and begins another later.
+   */
+  #catchUpFirst(): void {
+    const { clock, state } = this.#parts;
+    this.#notBeforeMs = Math.max(this.#notBeforeMs, clock.nowMs() + retryAfterMs);
+    if (this.#work !== undefined || !state.trials.isComparing) return;
+    state.trials.dropComparison();
+    this.#trial = undefined;
+  }
+
+  /** Deletions are small records, so they would never make a snapshot due. Freed pages stay in a snapshot. */
+  #mayHaveShrunk(nowMs: number): boolean {
+    const { state, log, feed, everyBytes } = this.#parts;
+    const { newest } = log.saved;
+    if (newest === undefined || newest.sizeBytes < everyBytes || state.pages !== undefined) return false;
+    const hasChanged = feed.reached.place.count > Math.max(this.#weighed.count, newest.place.count);
+    const isTime = nowMs >= Math.max(this.#weighed.againAtMs, this.#notBeforeMs) && !this.#isFinishing;
+    return hasChanged && isTime && feed.reached.isOwn && !state.trials.failure && this.#work === undefined;
+  }
+
+  async #weigh(): Promise<void> {
+    const { clock, state, log, feed } = this.#parts;
+    const [{ count }, beganAtMs] = [feed.reached.place, clock.nowMs()];
+    const bytes = await sizeOf(state.trials.take({ ...this.#takeOptions(), comparesResults: false }), clock);
+    const pauseMs = Math.max(weighing.everyMs, (clock.nowMs() - beganAtMs) / weighing.share);
+    this.#weighed = { count, againAtMs: clock.nowMs() + pauseMs };
+    if (bytes < (log.saved.newest?.sizeBytes ?? 0) / 2) this.want(count);
   }
 
   #hasFailedTrial(): boolean {
@@ -322,12 +367,7 @@ export class SnapshotSaver {
   async #snapshotBytes(): Promise<number> {
     const { clock } = this.#parts;
     const beganAtMs = clock.nowMs();
-    const slices = new TimeSlices(clock);
-    let bytes = 0;
-    for await (const part of (await this.#snapshot()).parts) {
-      bytes += part.byteLength;
-      await slices.pause();
-    }
+    const bytes = await sizeOf((await this.#snapshot()).parts, clock);
     this.#notBeforeMs = clock.nowMs() + Math.max(retryAfterMs, (clock.nowMs() - beganAtMs) / sizingShare);
     return bytes;
   }
@@ -338,7 +378,7 @@ export class SnapshotSaver {
   }
 
   async #save(guards: readonly Guard[]): Promise<void> {
-    const { clock, store, keys, log, writer } = this.#parts;
+    const { clock, store, keys, log, writer, everyBytes, wake } = this.#parts;
     const { newest } = log.saved;
     const claimed = { put: keys.saving, value: Buffer.from(writer) };
     const claim = await this.#claim(guards);
@@ -361,7 +401,12 @@ export class SnapshotSaver {
       throw error;
     });
     await this.#publish(saving, { ...content, place }, newest);
-    if (newest !== undefined) await this.trim(newest.place);
+    if (newest === undefined) return;
+    await this.trim(newest.place);
+    if (newest.sizeBytes < everyBytes || content.sizeBytes >= newest.sizeBytes / 2) return;
+    // The large snapshot stays as the previous one until there is another, which needs a later record.
+    this.want(place.count + 1);
+    wake();
   }
 
   /** @returns the revision of the write */
@@ -413,4 +458,14 @@ export class SnapshotSaver {
     }
     throw new Overtaken();
   }
+}
+
+async function sizeOf(parts: AsyncIterable<Uint8Array>, clock: Clock): Promise<number> {
+  const slices = new TimeSlices(clock);
+  let bytes = 0;
+  for await (const part of parts) {
+    bytes += part.byteLength;
+    await slices.pause();
+  }
+  return bytes;
 }

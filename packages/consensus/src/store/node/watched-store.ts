@@ -11,12 +11,14 @@ import type {
   ScanOptions,
   Store,
   Stored,
+  Written,
 } from '../../platform/stores/store.ts';
 import { QuotaGuard } from './quota-guard.ts';
 
 /** After this time a request is mentioned in the errors of calls whose deadline passes. */
 const slowMs = 200;
 const probeEveryMs = 1_000;
+const lookEveryMs = 1_000;
 
 /** Whether the store may succeed later, by itself or with the help of an operator. */
 export function isTemporary(error: unknown): error is CodedError {
@@ -46,6 +48,9 @@ export class WatchedStore implements Store {
   /** The oldest first. */
   readonly #inFlight = new Set<Request>();
   readonly #writes: Meter;
+  /** Those who wait for {@link nextLook}. */
+  readonly #lookers: ((seen: number | undefined) => void)[] = [];
+  #lookAtMs = 0;
   #failure: CodedError | undefined;
   #full: CodedError | undefined;
   #probeAtMs = 0;
@@ -98,9 +103,28 @@ export class WatchedStore implements Store {
   tick(): void {
     if (this.#failure === undefined) this.quota.tick();
     const { clock } = this.#parts;
+    if (this.#lookers.length > 0 && clock.nowMs() >= this.#lookAtMs) void this.#look();
     if (this.#full === undefined || clock.nowMs() < this.#probeAtMs) return;
     this.#probeAtMs = clock.nowMs() + probeEveryMs;
     this.probe().catch(() => undefined);
+  }
+
+  /**
+   * All groups share one request a second, so that an idle instance costs the same however many it has.
+   * @returns a number that stays the same unless a watch may have missed something; undefined if the request has failed
+   */
+  nextLook(): Promise<number | undefined> {
+    return new Promise((resolve) => this.#lookers.push(resolve));
+  }
+
+  async #look(): Promise<void> {
+    const { store, keys, clock } = this.#parts;
+    const lookers = this.#lookers.splice(0);
+    this.#lookAtMs = clock.nowMs() + lookEveryMs;
+    const outcome = await this.transact([], [{ get: keys.id }]).catch(() => undefined);
+    // No watch covers `id`, which changes when the prefix is closed, removed or replaced.
+    const seen = store.hasReliableWatches ? outcome?.found.get(keys.id)?.revision : outcome?.revision;
+    for (const resolve of lookers) resolve(seen);
   }
 
   /**
@@ -153,6 +177,19 @@ export class WatchedStore implements Store {
       this.#failed(error);
       throw error;
     }
+  }
+
+  async fetch(writes: readonly Written[]): Promise<readonly Uint8Array[]> {
+    try {
+      return (await this.#parts.store.fetch?.(writes)) ?? [];
+    } catch (error) {
+      this.#failed(error);
+      throw error;
+    }
+  }
+
+  expectNews(): void {
+    this.#parts.store.expectNews?.();
   }
 
   watch(...given: Parameters<Store['watch']>): () => void {

@@ -33,6 +33,13 @@ export class Contention {
     return this.#queues.get(id)?.proposers.values().next().value;
   }
 
+  /** Whether this proposer has to wait for another at some actor. */
+  holdsUp(proposer: number): boolean {
+    for (const [id, { proposers }] of this.#queues)
+      if (proposers.has(proposer) && this.nextFor(id) !== proposer) return true;
+    return false;
+  }
+
   /**
    * A wake takes no place, because another proposer may do its work, and then it would not come back.
    * @param nowMs the time of the log, so that all proposers end a turn at the same entry

@@ -157,6 +157,10 @@ export class Proposer implements EffectSource {
 
   readonly mustWait = (id: string): boolean => (this.#contention.nextFor(id) ?? this.#self) !== this.#self;
 
+  awaitsTurn(): boolean {
+    return this.#contention.holdsUp(this.#self);
+  }
+
   get #nowMs(): number {
     return this.#proposing?.clock.nowMs() ?? 0;
   }

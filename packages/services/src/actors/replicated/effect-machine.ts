@@ -37,7 +37,7 @@ import type { PackedState } from './packed-state.ts';
 import { patched } from './patch.ts';
 
 /** The part of a replica that runs the handlers. It only reads the replicated state. */
-export interface EffectSource extends Pick<EffectUser, 'prepare'> {
+export interface EffectSource extends Pick<EffectUser, 'prepare' | 'awaitsTurn'> {
   /** False once the group is known to have the defaults of this code. */
   readonly mayLackDefaults: boolean;
   readonly obstacleOf?: ObstacleOf;
@@ -77,6 +77,7 @@ export function createEffectMachine(
 
   const effects: EffectUser = {
     prepare: (commands, proposing) => source.prepare(commands, proposing),
+    awaitsTurn: () => source.awaitsTurn?.() === true,
     store(bytes, context, isWake) {
       stored = [];
       if (isWake) scheduler.state.collections?.sweep();

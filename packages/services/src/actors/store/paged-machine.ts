@@ -76,11 +76,11 @@ export function inPages<Command>(
 ): ActorMachine<Command, WallTimeUser> {
   const paged = new ActorPages();
   const { [builtInKey]: builtIn, [wallTimeKey]: time } = machine;
-  const { prepare, store } = builtIn.effects as EffectUser;
+  const { prepare, ...others } = builtIn.effects as EffectUser;
   builtIn.adopt(paged.state);
   // A handler may have caught the error of a damaged page, so no entry is proposed after one.
   const effects: EffectUser = {
-    store,
+    ...others,
     prepare(commands, proposing) {
       const prepared = paged.unlessFault(() => prepare(commands, proposing), withdrawn);
       if (!(prepared instanceof Promise)) return prepared;

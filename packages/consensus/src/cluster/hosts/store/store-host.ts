@@ -60,6 +60,10 @@ export class StoreHost extends ThreadHost implements Host {
     };
   }
 
+  get loadTimeoutMs(): number {
+    return this.parts.options.startTimeoutMs;
+  }
+
   get faults(): never {
     throw notOnEtcd('faults', operatedByEtcd);
   }
@@ -70,7 +74,7 @@ export class StoreHost extends ThreadHost implements Host {
     const { startTimeoutMs: timeoutMs, signal } = this.parts.options;
     const { name, endpoints } = placeOf(this.#storage);
     const first = clients.of(0);
-    const line = `the state was not loaded from ${name} at ${endpoints.join(', ')} within ${timeoutMs} ms`;
+    const line = `the state was not loaded from ${name} at ${endpoints.join(', ')} within ${timeoutMs} ms (startTimeoutMs)`;
     this.#clusterId = await connection.named.operations.atOnce(
       { timeoutMs, ...(signal && { signal }) },
       (operation) =>

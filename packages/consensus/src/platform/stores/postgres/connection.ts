@@ -62,8 +62,13 @@ export class Connection {
     return this.#isBroken;
   }
 
-  /** Connects at the first call. @returns the first row, or an empty one */
+  /** @returns the first row, or an empty one */
   async send(text: string, values: unknown[] = []): Promise<Row> {
+    return (await this.select(text, values))[0] ?? [];
+  }
+
+  /** Connects at the first call. */
+  async select(text: string, values: unknown[]): Promise<readonly Row[]> {
     const { client, socket } = this.#link;
     let { bytesRead } = socket;
     const look = (): void => {
@@ -78,7 +83,7 @@ export class Connection {
       await this.#connected;
       const { rows } = await client.query({ text, values, rowMode: 'array' });
       if (this.#unconfirmed !== undefined) throw this.#unconfirmed;
-      return rows?.[0] ?? [];
+      return rows ?? [];
     } finally {
       timer.cancel();
     }

@@ -2,7 +2,7 @@
 import { CodedError, hasCode, type Timer } from '@quorate/core';
 import { LastingValue } from '../lasting-value.ts';
 import { endpointOf } from '../postgres-options.ts';
-import type { StoreUse } from '../store.ts';
+import type { StoreUse, Written } from '../store.ts';
 import { Connection, type ConnectionParts } from './connection.ts';
 import { type Change, eraOf, judge, type Seen } from './continuity.ts';
 import { encodeRequests, type Reading, type Request, type Result } from './exchange.ts';
@@ -78,6 +78,21 @@ export class Database {
       if (this.#snapshot === 'held')
         this.#end ??= new CodedError('ERR_COMPACTED', error.message, error.details);
       throw this.#end ?? error;
+    }
+  }
+
+  /** See `Store.fetch`. It follows an exchange, and precedes the next. @throws CodedError the errors of `Store` */
+  async fetch(writes: readonly Written[]): Promise<readonly Uint8Array[]> {
+    const wanted = JSON.stringify(writes.map(({ key, revision }) => [key, revision]));
+    const values = [this.#parts.options.prefix, wanted, JSON.stringify(this.#seen.get())];
+    try {
+      const rows = (await this.#connection?.select(this.#statements.fetch, values)) ?? [];
+      // After a missing value the rows are ahead of their places.
+      const leading = rows.filter(([number], at) => Number(number) === at + 1);
+      return leading.map(([, value]) => Buffer.from(value ?? '', 'base64'));
+    } catch (cause) {
+      this.#disconnect();
+      throw this.#end ?? failureOf(this.endpoint, cause);
     }
   }
 

@@ -1,6 +1,6 @@
 /**
  * The port `Store` on PostgreSQL. One exchange is in flight at a time. It commits the waiting writes of all groups
- * together, then answers the waiting reads, and brings what the watches have not heard yet.
+ * together, then answers the waiting reads, and brings what the watches have not heard yet. A page of bulk data may follow it.
  */
 import { type CodedError, hasCode, inTime, type Timer } from '@quorate/core';
 import { chunkKey, keysOf } from '../keys.ts';
@@ -15,6 +15,7 @@ import {
   type ScanOptions,
   type Store,
   type Stored,
+  type Written,
 } from '../store.ts';
 import { Database, type DatabaseParts } from './database.ts';
 import { keyAfter, type Reading, type Request, type Result, storedOf } from './exchange.ts';
@@ -26,6 +27,12 @@ interface Waiting extends Request, ReadOptions {
   reject?(error: CodedError): void;
 }
 
+interface Fetch {
+  readonly writes: readonly Written[];
+  resolve(values: readonly Uint8Array[]): void;
+  reject(error: CodedError): void;
+}
+
 interface Watch {
   readonly prefix: string;
   since: number;
@@ -35,7 +42,12 @@ interface Watch {
 
 /** The pause of an instance that has nothing to send. It is short while others write. */
 const [pollMsMin, pollMsMax] = [5, 100];
+/** An instance that is the only one listed has to notice nothing but the next that starts. */
+const lonePollMs = 250;
+/** For how long the pause stays short after {@link PostgresStore.expectNews}. */
+const expectsNewsMs = 200;
 const requestsMax = 256;
+const listedKeysMax = 4_096;
 /** After this time a close leaves the presence key to expire. */
 const leaveMsMax = 1_000;
 /** A fail-over is no reason to move the data, because breaks deal with it. So all servers count as one cluster. */
@@ -43,13 +55,17 @@ const clusterId = '1';
 
 export class PostgresStore implements Store {
   readonly endpoint: string;
+  readonly hasReliableWatches = true;
   readonly #parts: DatabaseParts;
   readonly #database: Database;
   readonly #waiting: Waiting[] = [];
+  readonly #fetches: Fetch[] = [];
   readonly #watches = new Set<Watch>();
   #presence: { readonly key: string; readonly request: Request } | undefined;
   #poll: Timer | undefined;
   #pollMs = pollMsMax;
+  #expectsNewsUntilMs = Number.NEGATIVE_INFINITY;
+  #isAlone = false;
   #isBusy = false;
   #isFull = false;
 
@@ -68,8 +84,29 @@ export class PostgresStore implements Store {
   }
 
   async *scan(prefix: string, options: ScanOptions): AsyncIterable<Stored> {
+    if (options.isBulk !== true || options.keysOnly === true) return yield* this.#scan(prefix, options);
+    const listed: Stored[] = [];
+    for await (const stored of this.#scan(prefix, { ...options, keysOnly: true, pageKeys: listedKeysMax }))
+      listed.push(stored);
+    while (listed[0] !== undefined) {
+      const values = await this.fetch(listed.slice(0, options.pageKeys));
+      if (values.length === 0) return yield* this.#scan(prefix, options, listed[0].key);
+      for (const value of values) yield { ...(listed.shift() as Stored), value };
+    }
+  }
+
+  async fetch(writes: readonly Written[]): Promise<readonly Uint8Array[]> {
+    // A client that only reads is never admitted, because that takes the right to write.
+    if (this.#parts.access === 'read') return [];
+    return new Promise((resolve, reject) => {
+      this.#fetches.push({ writes, resolve, reject });
+      this.#wake();
+    });
+  }
+
+  async *#scan(prefix: string, options: ScanOptions, first = prefix): AsyncIterable<Stored> {
     const { pageKeys, afterRevision = 0, keysOnly = false, isBulk = false } = options;
-    for (let from = prefix; ; ) {
+    for (let from = first; ; ) {
       const operations = [{ from, until: endOf(prefix), afterRevision, pageKeys, keysOnly }];
       const page = [...(await this.#ask({ guards: [], operations, isBulk })).found.values()];
       yield* page;
@@ -89,7 +126,19 @@ export class PostgresStore implements Store {
   async showPresence(key: string, value: Uint8Array): Promise<void> {
     const request: Request = { guards: [], operations: [{ put: key, value }], isPresence: true };
     this.#presence = { key, request };
-    await this.#ask(request);
+    const { instances } = keysOf(this.#parts.options.prefix);
+    const page = { from: instances, until: endOf(instances), afterRevision: 0, pageKeys: 2, keysOnly: true };
+    const [, { found }] = await Promise.all([
+      this.#ask(request),
+      this.#ask({ guards: [], operations: [page] }),
+    ]);
+    this.#isAlone = found.size === 1;
+  }
+
+  expectNews(): void {
+    const isLate = this.#pauseMs > pollMsMin;
+    this.#expectsNewsUntilMs = this.#parts.clock.nowMs() + expectsNewsMs;
+    if (isLate && !this.#isBusy) this.#pollLater();
   }
 
   async freeze(): Promise<number> {
@@ -134,9 +183,19 @@ export class PostgresStore implements Store {
         this.#fail(batch, failureOf(this.endpoint, error)),
       );
       this.#isBusy = false;
-      if (this.#waiting.length > 0) this.#wake();
-      else if (this.#watches.size > 0) this.#poll = clock.after(this.#pollMs, () => this.#wake());
+      if (this.#waiting.length > 0 || this.#fetches.length > 0) this.#wake();
+      else this.#pollLater();
     });
+  }
+
+  #pollLater(): void {
+    this.#poll?.cancel();
+    if (this.#watches.size > 0) this.#poll = this.#parts.clock.after(this.#pauseMs, () => this.#wake());
+  }
+
+  get #pauseMs(): number {
+    if (this.#parts.clock.nowMs() < this.#expectsNewsUntilMs) return pollMsMin;
+    return this.#isAlone ? lonePollMs : this.#pollMs;
   }
 
   #takeBatch(): Waiting[] {
@@ -166,6 +225,9 @@ export class PostgresStore implements Store {
     answer(writes, written, reading.breaks);
     answer(reads, reading.results, reading.breaks);
     this.#report(watches, reading, valuesPut(writes, written));
+    const [fetch] = this.#fetches;
+    fetch?.resolve(await this.#database.fetch(fetch.writes));
+    if (fetch !== undefined) this.#fetches.shift();
   }
 
   /** A small write can fit into a full disk. So, as on etcd, every put fails until there is room for the largest. */
@@ -185,6 +247,7 @@ export class PostgresStore implements Store {
       const value = entry[3] === null ? own.get(`${stored.revision} ${stored.key}`) : stored.value;
       return value === undefined ? [] : [{ ...stored, value }];
     });
+    if (puts.some(({ revision, key }) => !own.has(`${revision} ${key}`))) this.#isAlone = false;
     const factor = reached < revision ? 0 : puts.length > own.size ? 1 / 4 : 2;
     this.#pollMs = Math.min(pollMsMax, Math.max(pollMsMin, factor * this.#pollMs));
     for (const watch of watches) {
@@ -203,7 +266,8 @@ export class PostgresStore implements Store {
       this.#waiting.unshift(...batch.filter((request) => !isWrite(request)));
       return;
     }
-    for (const request of [...batch, ...this.#waiting.splice(0)]) request.reject?.(error);
+    for (const request of [...batch, ...this.#waiting.splice(0), ...this.#fetches.splice(0)])
+      request.reject?.(error);
     this.#endWatches(error);
   }
 

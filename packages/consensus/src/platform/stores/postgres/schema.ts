@@ -10,6 +10,9 @@ import { presenceMs } from '../store.ts';
 /** A watch that is further behind has to read the keys instead. */
 export const commitsKept = 8_192;
 
+/** The size of a page of plain rows. */
+export const fetchedBytes = 4 * 2 ** 20;
+
 /** The answer to {@link inspection}. */
 export interface Inspection {
   readonly isReplica: boolean;
@@ -230,6 +233,16 @@ BEGIN
   IF facts IS NULL THEN reading := ${s}.read_1(p, me, seen, since, reads); END IF;
 END $$;`;
 
+/**
+ * Values as plain rows, which cost the server a fifth of those in JSON. The page ends with the value that fills it.
+ * It has no rows unless `admit_1` passes, which runs after the statement has taken its snapshot and locked the table.
+ */
+const fetch = `SELECT number, encode(value, 'base64') FROM (
+  SELECT number, value, sum(octet_length(value)) OVER (ORDER BY number) - octet_length(value) AS bytes_before
+  FROM jsonb_array_elements($2) WITH ORDINALITY wanted (write, number),
+    LATERAL (SELECT k.value FROM ${s}.keys k WHERE k.key = write->>0 AND k.revision = (write->>1)::bigint LIMIT 1) k
+) page WHERE bytes_before < ${fetchedBytes} AND (SELECT ${s}.admit_1($1, $3, NULL, false)) IS NULL ORDER BY number`;
+
 /** Any number of instances may run it at once. */
 const installation = `BEGIN ISOLATION LEVEL READ COMMITTED;
 DO $install$ BEGIN
@@ -248,6 +261,7 @@ export function statementsFor(schema: string) {
     install: named(installation),
     exchange: named(`CALL ${s}.exchange_1($1, $2, $3, $4, $5, $6, $7, $8, NULL, NULL, NULL)`),
     read: named(`SELECT NULL, NULL, ${s}.read_1($1, $2, $3, $4, $5)`),
+    fetch: named(fetch),
     freeze:
       'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL idle_in_transaction_session_timeout = 600000',
   };

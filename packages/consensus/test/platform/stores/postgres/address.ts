@@ -9,12 +9,15 @@ export interface Address {
   readonly port: number;
   /** Ends all connections, and leads new ones to `target`. Without one they are refused. */
   leadTo(target: Target): void;
+  /** Holds back the server's answers once so many bytes have passed. It then resolves with the function that ends that. */
+  holdAfter(bytes: number): Promise<() => void>;
 }
 
 /** It is closed after the test. */
 export async function addressOf(first: Target): Promise<Address> {
   let target = first;
   const sockets = new Set<Socket>();
+  let onAnswer = (_near: Socket, _bytes: number): void => undefined;
   const server = createServer({ noDelay: true }, (near) => {
     if (target === undefined) return void near.destroy();
     const far = connect({ port: target.port, host: '127.0.0.1', noDelay: true });
@@ -23,18 +26,30 @@ export async function addressOf(first: Target): Promise<Address> {
       [far, near],
     ] as const) {
       sockets.add(from);
-      from.on('error', () => undefined).pipe(to);
+      from.on('error', () => undefined).on('data', (chunk) => to.write(chunk));
       from.on('close', () => sockets.delete(from) && to.end());
     }
+    far.on('data', (chunk) => onAnswer(near, chunk.length));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const leadTo = (next: Target): void => {
     target = next;
     for (const socket of sockets) socket.destroy();
   };
+  const holdAfter: Address['holdAfter'] = (limitBytes) =>
+    new Promise((resolve) => {
+      let passedBytes = 0;
+      onAnswer = (near, bytes) => {
+        passedBytes += bytes;
+        if (passedBytes < limitBytes) return;
+        onAnswer = () => undefined;
+        near.cork();
+        resolve(() => near.uncork());
+      };
+    });
   onTestFinished(() => {
     leadTo(undefined);
     server.close();
   });
-  return { port: (server.address() as AddressInfo).port, leadTo };
+  return { port: (server.address() as AddressInfo).port, leadTo, holdAfter };
 }
