@@ -1,9 +1,15 @@
 /** What goes wrong between an app and its PostgreSQL gives an error that names the cause, and passes with the cause. */
+import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { Cluster, type PostgresStorage } from '@quorate/consensus';
+import { statementsFor } from '@quorate/consensus/internal';
+import { messageOf, systemClock } from '@quorate/core';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { lastingMemory } from '../../../consensus/src/platform/stores/lasting-value.ts';
+import { Database, type DatabaseParts } from '../../../consensus/src/platform/stores/postgres/database.ts';
+import { loadDriver } from '../../../consensus/src/platform/stores/postgres/pg-driver.ts';
 import { authorityIn } from '../../../consensus/test/platform/stores/etcd/certificates.ts';
 import {
   eventually,
@@ -40,10 +46,58 @@ async function expectRefused(postgres: PostgresStorage['postgres'], cause: RegEx
   expect(inspect(error, { depth: 9 })).not.toContain(password);
 }
 
+const nothing = { writes: [], reads: [], since: null, presenceKey: undefined };
+
+/** The part of an instance that connects and inspects the schema. It is closed after the test. */
+async function databaseIn(schema: string, parts: Partial<DatabaseParts>): Promise<Database> {
+  const database = new Database({
+    options: { url: server.url, schema, prefix: '/app' },
+    access: 'create',
+    driver: await loadDriver(),
+    clock: systemClock,
+    nonce: randomUUID,
+    ...parts,
+  });
+  onTestFinished(() => database.close());
+  return database;
+}
+
 test('a renamed schema is rejected, because its functions use the schema that has the old name', async () => {
   await (await startInstance({ url: server.url, schema: 'before' })).stop();
   await server.sql('ALTER SCHEMA before RENAME TO after');
   await expectRefused({ url: server.url, schema: 'after' }, /the schema after was renamed/);
+});
+
+test('dropped tables are not created again, and the statement in the error lets the app start', async () => {
+  const postgres = { url: server.url, schema: 'Reset' };
+  await server.sql('SET ROLE shop', statementsFor('Reset').install);
+  await server.sql('DROP TABLE "Reset".keys, "Reset".commits, "Reset".prefixes');
+  const error = await startInstance(postgres).catch((error: unknown) => error);
+  expect(error).toMatchObject({
+    code: 'ERR_NOT_ALLOWED',
+    message: expect.stringMatching(/lacks keys, commits, prefixes.*finish the restore.*run: DROP/),
+  });
+  await server.sql(messageOf(error).replace(/.*run: /, ''));
+  await (await startInstance(postgres)).stop();
+});
+
+test('missing tables count as a restore for three seconds, and missing primary keys for longer', async () => {
+  await server.sql('SET ROLE shop', statementsFor('slow').install, 'ALTER TABLE slow.keys RENAME TO later');
+  let nowMs = 0;
+  const database = await databaseIn('slow', { clock: { ...systemClock, nowMs: () => nowMs } });
+  await expect(database.exchange(nothing)).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
+  nowMs = 2_999;
+  await expect(database.exchange(nothing)).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
+  nowMs = 3_000;
+  await expect(database.exchange(nothing)).rejects.toMatchObject({ code: 'ERR_NOT_ALLOWED' });
+  await server.sql(
+    'ALTER TABLE slow.later RENAME TO keys',
+    'ALTER TABLE slow.keys DROP CONSTRAINT keys_pkey',
+  );
+  await expect(database.exchange(nothing)).rejects.toMatchObject({
+    code: 'ERR_NO_QUORUM',
+    message: expect.stringContaining('the tables are being restored'),
+  });
 });
 
 test('a URL is not taken for a directory', async () => {
@@ -57,14 +111,20 @@ test('a URL is not taken for a directory', async () => {
 
 test('a start fails at once, and names the cause', async () => {
   await using standby = await server.startStandby();
-  for (const at of [server, await server.startPooler()]) {
+  const pooler = await server.startPooler();
+  for (const at of [server, pooler]) {
     await expectRefused(
       urlOf(at).replace(password, `${password}2`),
       /authentication failed.*check the user and the password/,
     );
     await expectRefused(urlOf(at, { database: 'shpo' }), /database.*shpo.*create the database/);
   }
-  await expectRefused(urlOf(server, { user: 'guest' }), /permission denied.*own the schema/);
+  await expectRefused(urlOf(server, { user: 'guest' }), /permission denied.*`quorate schema quorate` prints/);
+  await expectRefused(`${server.url}&options=-cwork_mme=1MB`, /work_mme.*check the settings in the URL/);
+  await expectRefused(
+    `${urlOf(pooler)}&statement_timeout=9000`,
+    /unsupported startup parameter.*statement_timeout.*ignore_startup_parameters/,
+  );
   await expectRefused(standby.url, /use the URL of the primary/);
   await expectRefused(server.url.replace('disable', 'verify-full'), /does not support SSL.*sslmode/);
   await expectRefused(
@@ -210,15 +270,39 @@ test('a backup of a mistyped schema or prefix creates nothing', async () => {
   expect(await state()).toBe(before);
 });
 
-test('over TLS the certificate is verified, and a server without fsync causes a warning', async () => {
+test('a server that requires TLS says so, its certificate is verified, and fsync = off causes a warning', async () => {
   const { ca, cert, key } = authorityIn(server.folder)('server');
   const own = join(server.folder, 'own.pem');
   writeFileSync(`${own}.source`, readFileSync(cert, 'utf8') + readFileSync(key, 'utf8'));
   await server.run('install', '--mode=600', `${own}.source`, own);
-  await server.restart('ssl=on', `ssl_cert_file=${own}`, `ssl_key_file=${own}`, 'fsync=off');
+  const rules = join(server.folder, 'only-tls.conf');
+  writeFileSync(rules, 'host all postgres 127.0.0.1/32 trust\nhostssl all shop 127.0.0.1/32 scram-sha-256\n');
+  await server.restart(
+    'ssl=on',
+    `ssl_cert_file=${own}`,
+    `ssl_key_file=${own}`,
+    `hba_file=${rules}`,
+    'fsync=off',
+  );
+  await expectRefused(server.url, /no encryption; if the server requires TLS, add sslmode=verify-full/);
   const url = server.url.replace('disable', 'verify-full');
   await expectRefused(url, /certificate.*sslrootcert/);
   const instance = await startInstance({ url: `${url}&sslrootcert=${ca}`, schema: 'secure' });
   await instance.propose({ id: 'large', fill: new Uint8Array(2 ** 20) }, patient);
   expect(instance.warnings).toEqual([expect.stringContaining('fsync = off')]);
+
+  // Both ways to encrypt without verifying, which the guide names. The setting makes the server look like Neon.
+  const warn = vi.fn();
+  const likeNeon = `${server.url.replace('sslmode=disable', '')}options=-cneon.safekeepers=one:5454`;
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const [variable, parameters] of [
+    ['no-verify', ''],
+    [undefined, '&sslmode=require&uselibpqcompat=true'],
+  ]) {
+    vi.stubEnv('PGSSLMODE', variable);
+    const options = { url: likeNeon + parameters, schema: 'secure', prefix: '/app' };
+    const database = await databaseIn('secure', { options, instance: { seen: lastingMemory(), warn } });
+    await database.exchange(nothing);
+  }
+  expect(warn).not.toHaveBeenCalled();
 });

@@ -108,7 +108,9 @@ export class SimulatedPostgres {
     const { data } = this;
     if (text === inspection) {
       const fine = { isReplica: false, lacksRights: false, syncs: true, hasOnlyAsynchronousStandbys: false };
-      return [{ ...fine, isRenamed: false, isInstalled: this.#isInstalled } satisfies Inspection];
+      return [
+        { ...fine, isRenamed: false, missing: [], isInstalled: this.#isInstalled } satisfies Inspection,
+      ];
     }
     if (text === statements.install) this.#isInstalled = true;
     if (text === statements.freeze) session.frozenAt = data.keys.revision;

@@ -3,7 +3,6 @@
  * exports none of their types, so apps compile without them.
  */
 import { X509Certificate } from 'node:crypto';
-import { createRequire } from 'node:module';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import type * as Grpc from '@grpc/grpc-js';
@@ -11,6 +10,7 @@ import { atDeadline, CodedError, messageOf, systemClock } from '@quorate/core';
 import { fitsHost } from '@quorate/core/internal';
 import type Protobuf from 'protobufjs';
 import type { EtcdTls } from '../etcd-options.ts';
+import { requireSupportedPeer } from '../peer-versions.ts';
 import { readTlsFile } from '../store-credentials.ts';
 import {
   type EtcdMethod,
@@ -21,7 +21,6 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from './etcd-api.ts';
-import { peerPackages, requireSupportedPeer } from './peer-versions.ts';
 
 /** Its errors are plain, with the message of etcd or gRPC. */
 export interface EtcdChannel {
@@ -81,8 +80,8 @@ export async function loadEtcdChannels(): Promise<EtcdChannels> {
     const line = `storage on etcd needs two more packages: npm install @grpc/grpc-js protobufjs (${messageOf(cause)})`;
     throw new CodedError('ERR_MODULE_INVALID', line, {}, { cause });
   }
-  for (const name of peerPackages)
-    requireSupportedPeer(name, createRequire(import.meta.url)(`${name}/package.json`).version);
+  requireSupportedPeer('@grpc/grpc-js');
+  requireSupportedPeer('protobufjs');
   const { root } = protobuf.parse(etcdSchema);
   const calls = new Set<Grpc.ClientUnaryCall>();
   registerAbortableResolver(grpc);

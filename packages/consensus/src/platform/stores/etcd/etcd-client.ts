@@ -5,7 +5,8 @@ import { requestMsMax } from '../store.ts';
 import { passwordOf } from '../store-credentials.ts';
 import type { EtcdMethod, KeyValue, RequestOf, ResponseOf, WatchCreateRequest } from './etcd-api.ts';
 import { type EtcdChannel, type EtcdChannels, loadEtcdChannels } from './etcd-channel.ts';
-import { type EtcdFailure, etcdError, failureOf } from './etcd-failure.ts';
+import { type EtcdFailure, etcdError, failureOf, saysConnectionEnded } from './etcd-failure.ts';
+import { describeWrongScheme } from './wrong-scheme.ts';
 
 type ClientOptions = Omit<EtcdOptions, 'prefix'>;
 
@@ -21,6 +22,7 @@ interface Visit {
   channel?: EtcdChannel;
   /** Resolves to undefined if no login is needed. */
   token?: Promise<string | undefined> | undefined;
+  wrongScheme?: Promise<string | undefined>;
 }
 
 /** Its errors are those that the port `Store` describes. */
@@ -34,7 +36,8 @@ export class EtcdClient {
   readonly #failedHandshakes = new Set<string>();
   #visits = 0;
   #slowLink = { timeoutMs: requestMsMax, untilMs: 0 };
-  #isClosed = false;
+  #wasAnswered = false;
+  readonly #closing = new AbortController();
 
   private constructor(channels: EtcdChannels, options: ClientOptions) {
     this.#channels = channels;
@@ -74,9 +77,14 @@ export class EtcdClient {
         const token = await login;
         const response = await this.#channelOf(visit).call(method, request, token, timeoutMs);
         this.#failedHandshakes.clear();
+        this.#wasAnswered = true;
         return response;
       } catch (error) {
-        const message = messageOf(error);
+        let message = messageOf(error);
+        if (!this.#wasAnswered && failureOf(message) === 'member' && saysConnectionEnded(message)) {
+          visit.wrongScheme ??= describeWrongScheme(visit.endpoint, this.#closing.signal);
+          message = (await visit.wrongScheme) ?? message;
+        }
         const failure = failureOf(message);
         if ((failure === 'token' || failure === 'denied') && visit.token === login) visit.token = undefined;
         // A request with an expired token was not executed, so sending it again cannot apply it twice.
@@ -157,10 +165,14 @@ export class EtcdClient {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#closing.abort();
     this.cancelWatches();
     this.#channels.cancelCalls();
     this.#visit.channel?.close();
+  }
+
+  get #isClosed(): boolean {
+    return this.#closing.signal.aborted;
   }
 
   #nextVisit(): Visit {
@@ -201,12 +213,13 @@ export class EtcdClient {
       return new CodedError('ERR_STOPPED', `etcd at ${endpoint}: the client is closed`, { endpoint });
     if (failure === 'token' && this.#options.user === undefined)
       return etcdError(endpoint, 'denied', message);
-    const isMembersFault = failure === 'member' || failure === 'tls' || failure === 'token';
+    const isHandshake = failure === 'tls' || failure === 'scheme';
+    const isMembersFault = failure === 'member' || isHandshake || failure === 'token';
     if (isMembersFault && visit === this.#visit) this.moveOn(message);
-    if (failure !== 'tls') return etcdError(endpoint, failure, message);
+    if (!isHandshake) return etcdError(endpoint, failure, message);
     // One member's certificate may have expired while the others work.
     this.#failedHandshakes.add(endpoint);
     const isEverywhere = this.#failedHandshakes.size === this.#options.endpoints.length;
-    return etcdError(endpoint, isEverywhere ? 'tls' : 'member', message);
+    return etcdError(endpoint, isEverywhere ? failure : 'member', message);
   }
 }

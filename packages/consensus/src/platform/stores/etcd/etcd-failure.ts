@@ -10,6 +10,7 @@ const patterns = {
   limit: /request is too large|too many operations|duplicate key|message larger than max/,
   compacted: /required revision has been compacted/,
   tls: /certificate|SSL routines|^cannot use the TLS files/i,
+  scheme: /^the member (requires|does not use) TLS/,
 } as const;
 
 /** `member` stands for everything else: the member is down, slow, or has no leader. */
@@ -18,6 +19,14 @@ export type EtcdFailure = keyof typeof patterns | 'member';
 export function failureOf(message: string): EtcdFailure {
   const kinds = Object.keys(patterns) as (keyof typeof patterns)[];
   return kinds.find((kind) => patterns[kind].test(message)) ?? 'member';
+}
+
+/** Whether something listens at the endpoint, but has ended the connection before it could be used. */
+export function saysConnectionEnded(message: string): boolean {
+  return (
+    /^No connection established|^Connection dropped|ECONNRESET|EPIPE/.test(message) &&
+    !/ECONNREFUSED/.test(message)
+  );
 }
 
 const quotaAdvice = 'compact and defragment etcd, or raise its quota, and then run `etcdctl alarm disarm`';
@@ -35,6 +44,7 @@ const meanings: Readonly<Record<EtcdFailure, readonly [code: ErrorCode, advice?:
   ],
   compacted: ['ERR_COMPACTED'],
   tls: ['ERR_NOT_ALLOWED', 'check storage.etcd.tls'],
+  scheme: ['ERR_NOT_ALLOWED', 'storage.etcd.endpoints needs https for a member with TLS, and http otherwise'],
   member: ['ERR_NO_QUORUM'],
 };
 

@@ -6,7 +6,7 @@ import type { StoreUse, Written } from '../store.ts';
 import { Connection, type ConnectionParts } from './connection.ts';
 import { type Change, eraOf, judge, type Seen } from './continuity.ts';
 import { encodeRequests, type Reading, type Request, type Result } from './exchange.ts';
-import { failureOf, postgresError } from './postgres-failure.ts';
+import { describeMissingParts, failureOf, installationFailure, postgresError } from './postgres-failure.ts';
 import { type Inspection, inspection, statementsFor } from './schema.ts';
 
 export interface DatabaseParts extends ConnectionParts, StoreUse {
@@ -25,6 +25,8 @@ export interface Exchange {
 /** A new connection looks the host's name up again, and so leaves a primary that was replaced but still runs. */
 const renewEveryMs = 60_000;
 const renewAgainMs = 10_000;
+/** `pg_restore` creates the functions first, and the tables a moment later. */
+const incompleteMsMax = 3_000;
 
 export class Database {
   readonly endpoint: string;
@@ -38,6 +40,7 @@ export class Database {
   #renewalTimer: Timer | undefined;
   #hasWarnedOfRenewal = false;
   #isPrepared = false;
+  #incompleteSinceMs: number | undefined;
   #snapshot: 'wanted' | 'held' | undefined;
   #end: CodedError | undefined;
 
@@ -172,7 +175,11 @@ export class Database {
       );
     // After a restart of the thread, a missing schema may be one that is being restored.
     const isFirst = this.#seen.get() === undefined;
-    if (!found.isInstalled && isFirst) await connection.send(this.#statements.install);
+    if (isFirst) this.#requireComplete(found);
+    if (!found.isInstalled && isFirst)
+      await connection.send(this.#statements.install).catch((error: unknown) => {
+        throw installationFailure(this.endpoint, options.schema, error);
+      });
     this.#isPrepared = true;
     if (!isFirst) return;
     const at = `PostgreSQL at ${this.endpoint}`;
@@ -182,6 +189,16 @@ export class Database {
       instance?.warn(
         `${at} has only asynchronous standbys, so a fail-over can lose acknowledged writes: set synchronous_standby_names`,
       );
+  }
+
+  /** Missing tables are never created again, because that would mix new data into a restore that is under way. */
+  #requireComplete({ isInstalled, missing }: Inspection): void {
+    const { clock, options } = this.#parts;
+    if (!isInstalled || missing.length === 0) return;
+    this.#incompleteSinceMs ??= clock.nowMs();
+    const code =
+      clock.nowMs() - this.#incompleteSinceMs < incompleteMsMax ? 'ERR_NO_QUORUM' : 'ERR_NOT_ALLOWED';
+    throw postgresError(this.endpoint, code, describeMissingParts(options.schema, missing));
   }
 
   #connect(): Connection {

@@ -1,14 +1,37 @@
-/** Turns the errors of PostgreSQL, of a pooler and of `pg` into those that `Store` promises. */
+/**
+ * Turns the errors of PostgreSQL, of a pooler and of `pg` into those that `Store` promises. A first start waits for
+ * `ERR_NO_QUORUM`, so that code is only for what time can cure.
+ */
 import { CodedError, type ErrorCode, messageOf } from '@quorate/core';
+import { routineNames, tableNames } from './schema.ts';
 
-/** Each is matched against the SQLSTATE or the code of Node, a space, and the message. Poolers have no codes of their own. */
+/**
+ * Each is matched against the SQLSTATE or the code of Node, a space, and the message. Poolers have no codes of their own.
+ * The first match counts: a server rejects a connection without TLS with the same SQLSTATE as an unknown user.
+ */
 const causes: readonly (readonly [RegExp, ErrorCode, advice: string])[] = [
-  [/^28\w{3} |SASL|authentication failed/, 'ERR_NOT_ALLOWED', 'check the user and the password'],
+  [
+    /pg_hba\.conf.*(no encryption|SSL off)/,
+    'ERR_NOT_ALLOWED',
+    'if the server requires TLS, add sslmode=verify-full to the URL. Otherwise allow this host in pg_hba.conf',
+  ],
+  [/pg_hba\.conf/, 'ERR_NOT_ALLOWED', 'allow this host, user and database in pg_hba.conf'],
+  [
+    /(SSL|TLS)( connection is)? required|connection is insecure/,
+    'ERR_NOT_ALLOWED',
+    'add sslmode=verify-full to the URL',
+  ],
+  [/client certificate|alert.*certificate/, 'ERR_NOT_ALLOWED', 'check sslcert and sslkey in the URL'],
+  [
+    /^28\w{3} |SASL|authentication failed|no such user|user not found/,
+    'ERR_NOT_ALLOWED',
+    'check the user and the password',
+  ],
   [/^3D000 |no such database/, 'ERR_NOT_ALLOWED', 'create the database, or correct the URL'],
   [
     /^42501 /,
     'ERR_NOT_ALLOWED',
-    'the role has to own the schema, or may create it, or may read and change its rows',
+    'grant the role CONNECT on the database, USAGE on the schema, and SELECT, INSERT, UPDATE and DELETE on its tables',
   ],
   [/^(42P07|42723) /, 'ERR_NOT_ALLOWED', 'set storage.postgres.schema to a schema that only Quorate uses'],
   [
@@ -16,15 +39,37 @@ const causes: readonly (readonly [RegExp, ErrorCode, advice: string])[] = [
     'ERR_NOT_ALLOWED',
     'use the URL of the primary, and not that of a replica',
   ],
-  [/certificate|not support SSL/i, 'ERR_NOT_ALLOWED', 'check sslmode and sslrootcert in the URL'],
   [
-    /^(ENOENT|EACCES|EISDIR) (?!connect)|cannot read passwordFile/,
+    /^(ENOENT|EACCES|EISDIR|ERR_OSSL\w*) (?!connect)|cannot read passwordFile/,
     'ERR_NOT_ALLOWED',
     'check the files that the URL and the options name',
   ],
+  [/not support SSL/, 'ERR_NOT_ALLOWED', 'turn TLS on in the server, or set sslmode=disable in the URL'],
+  [
+    /certificate/i,
+    'ERR_NOT_ALLOWED',
+    "check the host in the URL, and set sslrootcert to the file of the server's authority. sslmode=no-verify encrypts without verifying",
+  ],
+  [
+    /unsupported startup parameter/,
+    'ERR_NOT_ALLOWED',
+    "remove that setting from the URL or PGOPTIONS, or add it to the pooler's ignore_startup_parameters",
+  ],
+  [/not allowed in statement pooling/, 'ERR_NOT_ALLOWED', 'use a pooler in transaction or session mode'],
   [/^53100 /, 'ERR_DISK_FULL', 'the disk of the database is full'],
   [/^53300 |no more connections/, 'ERR_NO_QUORUM', 'each instance needs one free connection'],
   [/^55P03 /, 'ERR_NO_QUORUM', 'another commit is stuck, perhaps because a synchronous standby is missing'],
+  [
+    /^(3F000|42P01|42P10) |^42883 .*_1\(/,
+    'ERR_NO_QUORUM',
+    "a part of Quorate's schema is missing, as it is until a restore has finished",
+  ],
+  // The server does not understand a setting or a statement, and will not do so later.
+  [
+    /^(0A000|22023|2D000|42\w{3}|55P02) /,
+    'ERR_NOT_ALLOWED',
+    'check the settings in the URL and in PGOPTIONS, and that the server is a current PostgreSQL',
+  ],
 ];
 
 export function postgresError(endpoint: string, code: ErrorCode, what: string): CodedError {
@@ -39,4 +84,26 @@ export function failureOf(endpoint: string, error: unknown): CodedError {
   const message = messageOf(error) || String(code);
   const cause = causes.find(([pattern]) => pattern.test(`${code} ${message}`));
   return postgresError(endpoint, cause?.[1] ?? 'ERR_NO_QUORUM', cause ? `${message}; ${cause[2]}` : message);
+}
+
+/** Like {@link failureOf}, for the statement that creates the schema. */
+export function installationFailure(endpoint: string, schema: string, error: unknown): CodedError {
+  if ((error as { readonly code?: unknown }).code !== '42501') return failureOf(endpoint, error);
+  const what =
+    `${messageOf(error)}; this role may not create Quorate's tables. Let another role run the SQL that ` +
+    `\`quorate schema ${schema}\` prints, and grant the rights that \`quorate help schema\` lists`;
+  return postgresError(endpoint, 'ERR_NOT_ALLOWED', what);
+}
+
+/** Names both cures, because only the operator knows whether the data is meant to come back. */
+export function describeMissingParts(schema: string, missing: readonly string[]): string {
+  const listed = (names: readonly string[]): string => names.map((name) => `"${schema}".${name}`).join(', ');
+  const tables = tableNames.filter((name) => !missing.includes(name));
+  const routines = routineNames.filter((name) => !missing.includes(name));
+  // In a shared schema, a table with one of these names may be the app's own.
+  const dropTables = tables.length === 0 ? '' : `drop those of ${listed(tables)} that are Quorate's, and `;
+  return (
+    `the schema ${schema} has functions of Quorate, but lacks ${missing.join(', ')}. If it is being restored, finish ` +
+    `the restore. To start again without its data, ${dropTables}run: DROP ROUTINE ${listed(routines)}`
+  );
 }

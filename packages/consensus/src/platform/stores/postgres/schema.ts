@@ -13,13 +13,19 @@ export const commitsKept = 8_192;
 /** The size of a page of plain rows. */
 export const fetchedBytes = 4 * 2 ** 20;
 
+export const tableNames = ['keys', 'commits', 'prefixes'] as const;
+export const routineNames = ['admit_1', 'write_1', 'read_1', 'exchange_1'] as const;
+
 /** The answer to {@link inspection}. */
 export interface Inspection {
   readonly isReplica: boolean;
   readonly isInstalled: boolean;
   /** The functions name their schema, so after a renaming they would use whichever schema has the old name. */
   readonly isRenamed: boolean;
+  /** Those of {@link tableNames} and {@link routineNames} that the schema lacks. */
+  readonly missing: readonly string[];
   readonly lacksRights: boolean;
+  /** Neon runs with `fsync = off`, because a commit waits for its safekeepers, which sync it. */
   readonly syncs: boolean;
   readonly hasOnlyAsynchronousStandbys: boolean;
 }
@@ -31,10 +37,15 @@ export const inspection = `SELECT json_build_object(
   'isReplica', pg_is_in_recovery(),
   'isInstalled', EXISTS (SELECT ${installed} = $1),
   'isRenamed', EXISTS (SELECT ${installed} = $1 AND strpos(prosrc, '"' || nspname || '".read_1') = 0),
+  'missing', ARRAY(
+    SELECT part FROM unnest('{${tableNames}}'::name[]) part
+    WHERE NOT EXISTS (SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname = part)
+    UNION ALL SELECT part FROM unnest('{${routineNames}}'::name[]) part
+    WHERE NOT EXISTS (SELECT FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE nspname = $1 AND proname = part)),
   'lacksRights', EXISTS (
     SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) kind
-    WHERE nspname = $1 AND relname IN ('keys', 'commits', 'prefixes') AND NOT has_table_privilege(c.oid, kind)),
-  'syncs', current_setting('fsync')::boolean,
+    WHERE nspname = $1 AND relname = ANY ('{${tableNames}}') AND NOT has_table_privilege(c.oid, kind)),
+  'syncs', current_setting('fsync')::boolean OR coalesce(current_setting('neon.safekeepers', true), '') <> '',
   'hasOnlyAsynchronousStandbys', current_setting('synchronous_standby_names') = '' AND (
     EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical') OR
     EXISTS (SELECT FROM pg_stat_replication WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = pid))))`;

@@ -1,5 +1,8 @@
 /** TLS, client certificates and passwords, on a real etcd that demands them. */
+import { once } from 'node:events';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -55,6 +58,12 @@ const login = { tls: anonymous, user: 'shop', password: 'right' };
 function denied(reason: RegExp) {
   const details = { endpoint: expect.stringMatching(/^https:/) };
   return { code: 'ERR_NOT_ALLOWED', message: expect.stringMatching(reason), details };
+}
+
+async function listenOnLoopback(server: Server): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  return (server.address() as AddressInfo).port;
 }
 
 // The later tests rely on this one to turn authentication on.
@@ -126,6 +135,26 @@ test('a member whose authority is unknown, or whose name differs, is not trusted
 
 test('a missing client certificate is named', async () => {
   await expectHandshakesToFail(await open({ tls: { ca: shop.ca } }), /certificate/);
+});
+
+test('an endpoint with the wrong scheme is named, and a proxy without members is only an outage', async () => {
+  const endpoints = etcd.endpoints.slice(0, 1).map((url) => url.replace('https', 'http'));
+  const failureAt = async (endpoints: string[]) =>
+    write(await open({ endpoints })).catch((error: unknown) => error);
+  const refusal = (text: string) => ({ code: 'ERR_NOT_ALLOWED', message: expect.stringContaining(text) });
+  await eventually(async () => expect(await failureAt(endpoints)).toMatchObject(refusal('requires TLS')));
+
+  // Like etcd without TLS, it closes a connection that begins with a handshake.
+  const plain = createHttpServer((_, response) => response.end()).on('clientError', (_, socket) =>
+    socket.destroy(),
+  );
+  const proxy = createServer((socket) => socket.destroy());
+  const [plainPort, proxyPort] = await Promise.all([plain, proxy].map(listenOnLoopback));
+  await eventually(async () =>
+    expect(await failureAt([`https://127.0.0.1:${plainPort}`])).toMatchObject(refusal('does not use TLS')),
+  );
+  for (const scheme of ['http', 'https'])
+    expect(await failureAt([`${scheme}://127.0.0.1:${proxyPort}`])).toMatchObject({ code: 'ERR_NO_QUORUM' });
 });
 
 test('a certificate that etcd rejects is named, and a renewed one is used without a restart', async () => {
