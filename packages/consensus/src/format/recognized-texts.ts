@@ -50,7 +50,11 @@ export const saysUnencodable = (message: string): boolean => message.startsWith(
 export const unknownDateMessage =
   'the command needs the date, but no majority of the clocks agrees and some have not answered. ' +
   'Synchronize the clocks, and start the nodes that are down';
-export const saysDateUnknown = (message: string): boolean => message === unknownDateMessage;
+/** Takes its place on a store if no clock is known to differ. It never leaves the process of its instance. */
+export const silentInstancesMessage =
+  'the command needs the date, which a majority of the instances has to confirm';
+export const saysDateUnknown = (message: string): boolean =>
+  message === unknownDateMessage || message === silentInstancesMessage;
 
 /** It is sent as ERR_OVERLOADED. Clients up to 0.3.0 retry the same batch, and later ones send smaller batches. */
 export const busyMessage = (commandsMax: number): string =>

@@ -85,10 +85,42 @@ test.each([3_600_000, -3_600_000])(
         async () => ((await kv.get('code'))?.expiresAtMs ?? 0) - run.clock.wallMs(),
         (error: Error) => error.message,
       );
-      if (wallSkewMs > 0) expect(leftMs).toMatch(/Synchronize the clocks/);
+      if (wallSkewMs > 0) expect(leftMs).toMatch(/needs the date/);
       else expect(Math.abs(Number(leftMs) - 60_000)).toBeLessThan(3_000);
     }),
 );
+
+test.each(['etcd', 'postgres'] as const)(
+  'on %s, a call that waits for killed instances names them and the time that is left',
+  (engine) =>
+    simulateInstances({ ...options, engine }, async (run) => {
+      const others = [await run.start(), await run.start()];
+      for (const other of others)
+        await (await Kv.open(other)).put('session', 1, { ttlMs: 60_000, ...patient });
+      for (const other of others) other.kill();
+      // To the new instance, this is the same as an hour in which the app and the store have slept.
+      const kv = await Kv.open(await run.start({ wallSkewMs: 3_600_000 }), patient);
+      const { code, message } = await kv.put('code', 1, { ttlMs: 60_000 }).catch((error) => error);
+      expect(code).toBe('ERR_NO_QUORUM');
+      expect(message).not.toMatch(/clock/i);
+      for (const { name } of others) expect(message).toContain(name);
+      const leftMs =
+        1_000 * Number(/without stop\(\), the wait is over in at most (\d) s$/.exec(message)?.[1]);
+      expect(leftMs).toBeLessThan(8_000);
+      await kv.put('code', 1, { ttlMs: 60_000, timeoutMs: leftMs });
+    }),
+);
+
+test('a clock that is behind the last time of the silent instances is blamed as well', () =>
+  simulateInstances(options, async (run) => {
+    const others = [await run.start(), await run.start({ wallSkewMs: 3_600_000 })];
+    await run.sleep(2_000);
+    for (const other of others) other.kill();
+    const kv = await Kv.open(await run.start(), patient);
+    await expect(kv.put('code', 1, { ttlMs: 60_000 })).rejects.toThrow(
+      /Synchronize the clocks.*instances that do not answer/,
+    );
+  }));
 
 test('a wrong clock degrades every instance, and writes go on after another has crashed', () =>
   simulateInstances(options, async (run) => {

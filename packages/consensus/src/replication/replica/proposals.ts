@@ -20,7 +20,6 @@ import {
   payloadBytesMax,
   payloadIdentity,
 } from '../../format/payload.ts';
-import { unknownDateMessage } from '../../format/recognized-texts.ts';
 import type { LogIndex, RefusalReason } from '../../protocols/protocol.ts';
 import type { Admits, EffectSize, ProposerParts } from '../state/effects.ts';
 import { noMachineMessage } from '../state/no-machine.ts';
@@ -62,7 +61,7 @@ export interface ProposalsParts extends KnownMachines {
   readonly proposer?: ProposerParts;
   readonly logTime: Pick<LogTime, 'stampMs'>;
   readonly leaseClock: Pick<LeaseClock, 'stamped'>;
-  readonly wallClock?: Pick<WallClock, 'holdsCommands' | 'lacksDateFor'>;
+  readonly wallClock?: Pick<WallClock, 'holdsCommands' | 'lacksDateFor' | 'dateRefusal'>;
   readonly epochs: CurrentOrder;
   readonly applyQueue: Pick<ApplyQueue, 'waitingBytes'>;
   readonly reconfiguration: Pick<Reconfiguration, 'isSealing' | 'stopRefused'>;
@@ -242,7 +241,7 @@ export class Proposals {
     // Releases before level 3 may never answer a question about their clocks.
     if (epochs.level >= 3 && this.#parts.wallClock?.lacksDateFor(payload) === true) {
       clients.forget(key);
-      return refuse(asker, 'ERR_OVERLOADED', unknownDateMessage, undefined);
+      return refuse(asker, 'ERR_OVERLOADED', this.#parts.wallClock.dateRefusal, undefined);
     }
     let completed: Uint8Array;
     let fits: boolean | undefined;

@@ -6,7 +6,7 @@
  */
 import type { Clock } from '@quorate/core';
 import type { Keys } from '../../platform/stores/keys.ts';
-import type { Store, Stored } from '../../platform/stores/store.ts';
+import { presenceMs, type Store, type Stored } from '../../platform/stores/store.ts';
 import {
   ClockComparison,
   jumpMsMax,
@@ -14,7 +14,7 @@ import {
   type WallSource,
 } from '../../replication/replica/wall-time/clock-comparison.ts';
 import { describeSkew, wallSkewMsMax } from '../../replication/state/wall-time.ts';
-import { decodePresence, type ShownClock } from '../format/values.ts';
+import { decodePresence, type Presence, type ShownClock } from '../format/values.ts';
 import type { Instances } from './instances.ts';
 
 export interface InstanceClocksParts {
@@ -28,6 +28,7 @@ export interface InstanceClocksParts {
 }
 
 interface Peer {
+  readonly name: string;
   readonly shown: ShownClock | undefined;
   readonly seenAtMs: number;
 }
@@ -39,6 +40,8 @@ const listEveryMs = 10_000;
 const compareAgainMs = 1_000;
 /** An instance of an earlier release that shows no clock by then has no vote: without the services it never answers. */
 const showsClockWithinMs = 1_000;
+/** An instance that has left a question unanswered for this long is named in errors. */
+const silentAfterMs = 500;
 /** Older questions and answers are left out of the key, which keeps it small. */
 const keepMs = 2_000;
 const answersMax = 128;
@@ -54,6 +57,8 @@ export class InstanceClocks implements WallSource {
   readonly #answers = new Map<string, ShownClock['answers'][number]>();
   /** The instances that have published an unexpected time, which is either wrong or was delayed. */
   readonly #suspects = new Set<string>();
+  /** By instance, the time of the first question since it last published anything. */
+  readonly #unansweredSinceMs = new Map<string, number>();
   #firstListedAtMs: number | undefined;
   #comparedAtMs = Number.NEGATIVE_INFINITY;
   #askedAtMs = Number.NEGATIVE_INFINITY;
@@ -90,6 +95,31 @@ export class InstanceClocks implements WallSource {
     if (isReady && (wasSet || clock.nowMs() - this.#shownAtMs >= publishEveryMs)) this.#show();
   }
 
+  /** The silent instances that keep the clocks from a majority, as the rest of a sentence that begins with the node's name. */
+  get wait(): string | undefined {
+    const nowMs = this.#parts.clock.nowMs();
+    // While something waits, the instances are listed every second. An older list may name some that have expired.
+    if (nowMs - this.#comparedAtMs > 2 * compareAgainMs) return undefined;
+    const silent = this.#silent();
+    if (silent.length === 0 || this.#reading().verdict === 'agreed') return undefined;
+    const names = silent.map(({ name }) => name).join(', ');
+    // An instance that has ended did so before the question, and the next list after its key has expired lacks it.
+    const leftMs = Math.max(...silent.map(({ sinceMs }) => sinceMs)) + presenceMs + compareAgainMs - nowMs;
+    const end =
+      leftMs > 0
+        ? `If they have ended without stop(), the wait is over in at most ${Math.ceil(leftMs / 1_000)} s`
+        : 'The store still lists them, so end those that hang';
+    return `is waiting for the time of instances that do not answer (${names}). ${end}`;
+  }
+
+  lacksOnlyAnswers(): boolean {
+    const differs = (writer: string): boolean =>
+      Math.abs(this.#comparison.aheadMsOf(writer) ?? 0) > wallSkewMsMax;
+    // The last time of a silent instance proves a difference only if the own clock has not reached it yet.
+    const isBehind = this.#reading().ms - this.#parts.clock.wallMs() > wallSkewMsMax;
+    return this.#silent().length > 0 && !isBehind && ![...this.#peers.keys()].some(differs);
+  }
+
   /** For the health. */
   problems(): string[] {
     if (this.#firstListedAtMs === undefined) return [];
@@ -106,6 +136,14 @@ export class InstanceClocks implements WallSource {
 
   stop(): void {
     this.#cancelWatch?.();
+  }
+
+  #silent(): { readonly name: string; readonly sinceMs: number }[] {
+    const nowMs = this.#parts.clock.nowMs();
+    return [...this.#peers].flatMap(([writer, { name }]) => {
+      const sinceMs = this.#unansweredSinceMs.get(writer) ?? nowMs;
+      return nowMs - sinceMs < silentAfterMs ? [] : [{ name, sinceMs }];
+    });
   }
 
   /** Silent instances can cost a correct clock its majority, and then the operator has to fix another clock. */
@@ -161,10 +199,11 @@ export class InstanceClocks implements WallSource {
     const living = await instances.list();
     // What the watch has reported in the meantime may be newer than the list.
     const isStale = (writer: string): boolean => (this.#peers.get(writer)?.seenAtMs ?? -Infinity) < sinceMs;
-    for (const { writer, clock: shown } of living) if (isStale(writer)) this.#see(writer, shown, false);
+    for (const one of living) if (isStale(one.writer)) this.#see(one.writer, one, false);
     for (const writer of [...this.#peers.keys()].filter(isStale)) {
       this.#peers.delete(writer);
       this.#suspects.delete(writer);
+      this.#unansweredSinceMs.delete(writer);
       this.#comparison.forget(writer);
     }
     this.#firstListedAtMs ??= clock.nowMs();
@@ -189,23 +228,24 @@ export class InstanceClocks implements WallSource {
 
   #watched(put: Stored): void {
     try {
-      this.#see(put.key.slice(this.#parts.keys.instances.length), decodePresence(put).clock, true);
+      this.#see(put.key.slice(this.#parts.keys.instances.length), decodePresence(put), true);
     } catch {
       // The next listing of the instances reports the damaged key.
     }
   }
 
   /** @param isFresh whether the key has just been written */
-  #see(writer: string, shown: ShownClock | undefined, isFresh: boolean): void {
+  #see(writer: string, { name, clock: shown }: Presence, isFresh: boolean): void {
     const { clock, writer: self } = this.#parts;
     if (writer === self) return;
     const former = this.#peers.get(writer)?.shown;
     if (!this.#peers.has(writer))
       for (const peer of [...this.#peers.keys(), writer]) this.#comparison.doubt(peer);
-    this.#peers.set(writer, { shown, seenAtMs: clock.nowMs() });
+    this.#peers.set(writer, { name, shown, seenAtMs: clock.nowMs() });
     if (shown === undefined) return;
     const wallMs = shown.answers.at(-1)?.[2];
     if (wallMs !== undefined && wallMs !== former?.answers.at(-1)?.[2]) {
+      this.#unansweredSinceMs.delete(writer);
       if (isFresh) this.#comparison.announced(writer, wallMs);
       else this.#comparison.passed(writer, wallMs);
       if (isFresh) this.#noteTime(writer, wallMs);
@@ -226,6 +266,8 @@ export class InstanceClocks implements WallSource {
   #ask(): void {
     for (const writer of this.#peers.keys()) this.#comparison.takeTurn(writer, 0);
     this.#askedAtMs = this.#parts.clock.nowMs();
+    for (const writer of this.#peers.keys())
+      if (!this.#unansweredSinceMs.has(writer)) this.#unansweredSinceMs.set(writer, this.#askedAtMs);
     this.#show();
   }
 

@@ -26,6 +26,8 @@ export interface WallReading {
 export interface WallSource {
   /** @param isUsed whether something depends on the reading, so that the clocks should be compared again from time to time */
   read(isUsed: boolean): WallReading;
+  /** Whether agreement is missing only because instances on a store are silent, and not because a clock differs. */
+  lacksOnlyAnswers?(): boolean;
 }
 
 interface Difference {

@@ -4,6 +4,7 @@
  */
 import type { Clock, Timer } from '@quorate/core';
 import { decodePayload, isBatch, isOpen, type WallStamp } from '../../../format/payload.ts';
+import { silentInstancesMessage, unknownDateMessage } from '../../../format/recognized-texts.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { WallReading, WallSource } from './clock-comparison.ts';
 import type { LogTime } from './log-time.ts';
@@ -85,6 +86,11 @@ export class WallClock {
       // A malformed command gets its own error when it is applied.
       return false;
     }
+  }
+
+  /** What to tell the sender of a payload for which {@link lacksDateFor} holds. */
+  get dateRefusal(): string {
+    return this.#parts.source.lacksOnlyAnswers?.() === true ? silentInstancesMessage : unknownDateMessage;
   }
 
   /**
