@@ -7,6 +7,25 @@ export interface Turn {
   readonly cpuMicroseconds: number;
 }
 
+/** Gives each instance `clients` callers of its own. @returns the calls per second of all together */
+export async function measureInstances<Instance>(
+  instances: readonly Instance[],
+  call: (instance: Instance, place: { readonly at: number; readonly index: number }) => Promise<unknown>,
+  load: { readonly clients: number; readonly durationMs: number },
+): Promise<number> {
+  const beganMs = performance.now();
+  let calls = 0;
+  const turns = instances.map((instance, at) => {
+    const counted = (index: number): Promise<unknown> => {
+      calls += 1;
+      return call(instance, { at, index });
+    };
+    return measureTurn(counted, load.clients, load.durationMs);
+  });
+  await Promise.all(turns);
+  return (1_000 * calls) / (performance.now() - beganMs);
+}
+
 export async function measureTurn(
   call: (index: number) => Promise<unknown>,
   clients: number,

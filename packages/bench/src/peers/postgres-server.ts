@@ -64,10 +64,14 @@ export function planPostgres(data: string, port: number, settings: readonly stri
   };
 }
 
-export function withPostgres<T>(directory: string, work: (url: string) => Promise<T>): Promise<T> {
+export function withPostgres<T>(
+  directory: string,
+  work: (url: string) => Promise<T>,
+  settings: readonly string[] = [],
+): Promise<T> {
   const [server, data] = [postgresServerIn(directory), join(directory, 'data')];
   const planning = createData(server, data).then(async () =>
-    (await freePorts(1)).map((port) => planPostgres(data, port)),
+    (await freePorts(1)).map((port) => planPostgres(data, port, settings)),
   );
   return withMembers(server, planning, ([url = '']) => work(url));
 }

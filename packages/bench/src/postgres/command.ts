@@ -14,8 +14,9 @@ interface PostgresFlags {
 }
 
 const difference = `Each call raises a random one of ${showCount(counters)} counters: a durable actor, or a row in
-BEGIN, SELECT FOR UPDATE, UPDATE and COMMIT, with a pool of ${poolSize} connections.
-The instances run in this process, and get the calls in turn.`;
+BEGIN, SELECT FOR UPDATE, UPDATE and COMMIT. Each instance has the stated
+number of clients, and for the rows a pool of ${poolSize} connections. The rates are
+those of all instances together, which run in this process and share its CPUs.`;
 
 const notes = `
 ${difference}
@@ -33,7 +34,7 @@ export const postgresCommand = defineMeasurement({
   description: 'Compare durable actors on PostgreSQL with a transaction for each call.',
   notes,
   options: [
-    option('--clients <list>', 'calls in flight, over all instances', list(clientCount), '1,64,1024'),
+    option('--clients <list>', 'calls in flight at each instance', list(clientCount), '1,64,1024'),
     option('--instances <list>', 'numbers of instances', list(count(1, 16)), '1,3'),
     option('--rounds <count>', 'number of rounds; the median is reported', count(1, 1_000), '5'),
     option('--duration <time>', 'time per measurement in each round', time(10, 600_000), '1s'),

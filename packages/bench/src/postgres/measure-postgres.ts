@@ -9,7 +9,7 @@ import { type Comparison, compare } from '../actors/durable/measure-effects.ts';
 import player from '../actors/durable/player.ts';
 import type { RatioRow } from '../actors/durable/result.ts';
 import { withStarted, withTemporaryDirectory } from '../cleanup.ts';
-import { measureTurn } from '../measurement/turn.ts';
+import { measureInstances } from '../measurement/turn.ts';
 import { isInstalled, loadClient } from '../peers/client-packages.ts';
 import { withPostgres } from '../peers/postgres-server.ts';
 import type { OnProgress } from '../progress.ts';
@@ -18,6 +18,7 @@ export const counters = 10_000;
 export const poolSize = 10;
 
 export interface PostgresConditions {
+  /** The calls in flight at each instance. */
   readonly clients: readonly number[];
   readonly instances: readonly number[];
   readonly rounds: number;
@@ -31,29 +32,37 @@ export interface PostgresRow extends Omit<RatioRow, 'name' | 'target'> {
 
 /** Many counters, of which a call raises a random one. */
 interface Counters {
-  add(counter: number): Promise<unknown>;
+  /** For each instance of the app, how it raises a counter. */
+  readonly instances: readonly ((counter: number) => Promise<unknown>)[];
   sum(): Promise<number>;
 }
 
 export function measurePostgres(conditions: PostgresConditions, onProgress: OnProgress) {
   if (!isInstalled('pg'))
     throw new CodedError('ERR_MODULE_INVALID', 'this needs one more package: npm install pg');
+  // Each instance has a pool, and up to two connections of Quorate. The rest is PostgreSQL's default.
+  const connectionsMax = 100 + (poolSize + 2) * Math.max(...conditions.instances);
   return withTemporaryDirectory('postgres', (directory) =>
-    withPostgres(directory, async (url) => {
-      const rows: PostgresRow[] = [];
-      let server = '';
-      for (const [at, instances] of conditions.instances.entries()) {
-        const share: OnProgress = (done, note) => onProgress((at + done) / conditions.instances.length, note);
-        await withRows(url, (inRows, version) =>
-          withActors({ url, prefix: `/bench-${at}` }, instances, async (inActors) => {
-            server = `PostgreSQL ${version}`;
-            const measured = await compareCounters(inActors, inRows, conditions, share);
-            rows.push(...measured.map((row) => ({ instances, ...row })));
-          }),
-        );
-      }
-      return { server, rows };
-    }),
+    withPostgres(
+      directory,
+      async (url) => {
+        const rows: PostgresRow[] = [];
+        let server = '';
+        for (const [at, instances] of conditions.instances.entries()) {
+          const share: OnProgress = (done, note) =>
+            onProgress((at + done) / conditions.instances.length, note);
+          await withRows(url, instances, (inRows, version) =>
+            withActors({ url, prefix: `/bench-${at}` }, instances, async (inActors) => {
+              server = `PostgreSQL ${version}`;
+              const measured = await compareCounters(inActors, inRows, conditions, share);
+              rows.push(...measured.map((row) => ({ instances, ...row })));
+            }),
+          );
+        }
+        return { server, rows };
+      },
+      [`max_connections=${connectionsMax}`],
+    ),
   );
 }
 
@@ -64,12 +73,12 @@ async function compareCounters(
   onProgress: OnProgress,
 ) {
   const calls = new Map<Counters, number>();
-  const load = (system: Counters, clients: number) => async (durationMs: number) => {
-    const call = (): Promise<unknown> => {
+  const load = (system: Counters, clients: number) => (durationMs: number) => {
+    const call = (add: Counters['instances'][number]): Promise<unknown> => {
       calls.set(system, (calls.get(system) ?? 0) + 1);
-      return system.add(randomInt(counters));
+      return add(randomInt(counters));
     };
-    return (await measureTurn(call, clients, durationMs)).perSecond;
+    return measureInstances(system.instances, call, { clients, durationMs });
   };
   const comparisons = conditions.clients.map(
     (clients): Comparison => [`${clients} in flight`, 0, load(inActors, clients), load(inRows, clients)],
@@ -86,31 +95,40 @@ async function compareCounters(
   }));
 }
 
-function withRows<T>(url: string, work: (system: Counters, version: string) => Promise<T>): Promise<T> {
-  const pool = new (loadClient<typeof Pg>('pg').Pool)({ connectionString: url, max: poolSize });
+function withRows<T>(
+  url: string,
+  instances: number,
+  work: (system: Counters, version: string) => Promise<T>,
+): Promise<T> {
+  const { Pool } = loadClient<typeof Pg>('pg');
   // The calls report the failure of a connection.
-  pool.on('error', () => undefined);
-  const add = async (id: number): Promise<void> => {
-    const client = await pool.connect();
-    try {
-      await client.query('BEGIN');
-      const { rows } = await client.query('SELECT count FROM counters WHERE id = $1 FOR UPDATE', [id]);
-      await client.query('UPDATE counters SET count = $2 WHERE id = $1', [id, rows[0].count + 1]);
-      await client.query('COMMIT');
-    } finally {
-      client.release();
-    }
-  };
+  const newPool = (): Pg.Pool =>
+    new Pool({ connectionString: url, max: poolSize }).on('error', () => undefined);
+  const pool = newPool();
+  const pools = [pool, ...Array.from({ length: instances - 1 }, newPool)];
+  const addThrough =
+    (own: Pg.Pool) =>
+    async (id: number): Promise<void> => {
+      const client = await own.connect();
+      try {
+        await client.query('BEGIN');
+        const { rows } = await client.query('SELECT count FROM counters WHERE id = $1 FOR UPDATE', [id]);
+        await client.query('UPDATE counters SET count = $2 WHERE id = $1', [id, rows[0].count + 1]);
+        await client.query('COMMIT');
+      } finally {
+        client.release();
+      }
+    };
   const ask = async (text: string): Promise<string> => (await pool.query(text)).rows[0].value;
   const sum = async (): Promise<number> => Number(await ask('SELECT sum(count) AS value FROM counters'));
   return withStarted(
-    Promise.resolve(pool),
-    () => pool.end(),
+    Promise.resolve(pools),
+    async () => void (await Promise.all(pools.map((one) => one.end()))),
     async () => {
       await pool.query(`DROP TABLE IF EXISTS counters; CREATE TABLE counters (id int PRIMARY KEY, count int NOT NULL);
         INSERT INTO counters SELECT id, 0 FROM generate_series(0, ${counters - 1}) id; ANALYZE counters`);
       return work(
-        { add, sum },
+        { instances: pools.map(addThrough), sum },
         await ask("SELECT split_part(current_setting('server_version'), ' ', 1) AS value"),
       );
     },
@@ -123,7 +141,6 @@ function openPlayers(cluster: Cluster) {
   return DurableActors.open(cluster, 'home', player, unhurried);
 }
 
-/** The calls go to the instances in turn, as from a load balancer. */
 function withActors<T>(
   postgres: { readonly url: string; readonly prefix: string },
   instances: number,
@@ -139,9 +156,8 @@ function withActors<T>(
       const all = [...started, last];
       if (all.length < instances) return withActors(postgres, instances, work, all);
       await Promise.all(Array.from({ length: counters }, (_, id) => last.at(String(id), unhurried).add()));
-      let turn = 0;
       return work({
-        add: (id) => (all[turn++ % instances] ?? last).at(String(id), unhurried).add(),
+        instances: all.map((players) => (id) => players.at(String(id), unhurried).add()),
         async sum() {
           let sum = -counters;
           for await (const { state } of last.list('', unhurried)) sum += state.count;

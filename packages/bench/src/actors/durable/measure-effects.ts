@@ -4,7 +4,7 @@ import { CodedError } from '@quorate/core';
 import { DurableActors } from '@quorate/services';
 import { withStarted, withTemporaryDirectory } from '../../cleanup.ts';
 import { median } from '../../measurement/samples.ts';
-import { measureTurn } from '../../measurement/turn.ts';
+import { measureInstances } from '../../measurement/turn.ts';
 import { etcd, withEtcd } from '../../peers/etcd.ts';
 import type { OnProgress } from '../../progress.ts';
 import { type DurableConditions, fewActors, unhurried, warmUpRounds } from './measure-durable.ts';
@@ -81,22 +81,12 @@ function callsOfBothKinds(instances: readonly Instance[], clients: number, actor
     actors === 1 ? 'hot' : `${instance}/${call % actors}`;
   const callsOf =
     (kind: keyof Instance): Load =>
-    async (durationMs) => {
-      const beganMs = performance.now();
-      let calls = 0;
-      const turns = instances.map((instance, at) =>
-        measureTurn(
-          (call) => {
-            calls += 1;
-            return instance[kind].at(idOf(at, call), unhurried).add();
-          },
-          clients,
-          durationMs,
-        ),
+    (durationMs) =>
+      measureInstances(
+        instances,
+        (instance, { at, index }) => instance[kind].at(idOf(at, index), unhurried).add(),
+        { clients, durationMs },
       );
-      await Promise.all(turns);
-      return (1_000 * calls) / (performance.now() - beganMs);
-    };
   return [callsOf('home'), callsOf('versioned')];
 }
 
