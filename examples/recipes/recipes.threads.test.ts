@@ -15,6 +15,8 @@ import order from '../saga/order.ts';
 import payment from '../saga/payment.ts';
 import stock from '../saga/stock.ts';
 import { openReports } from './cancel-job.ts';
+import club from './club.ts';
+import { accountModules, openAccounts, partitionOf } from './partitions.ts';
 import reminders, { notifyUrl } from './reminders.ts';
 import report from './report.ts';
 import notebook, { rewriteAll } from './reshape.ts';
@@ -159,3 +161,25 @@ test('a cancellation aborts a running task, and keeps a waiting one from working
     const states = await Promise.all(ids.map((id) => reports.get(id)));
     expect(states.map((state) => state?.status)).toEqual(['cancelled', 'cancelled', 'done']);
   }));
+
+test('calls and messages reach the same partition, and no node holds all partitions', () => {
+  const names = Object.keys(accountModules);
+  const stateMachines = { club, ...Object.fromEntries(names.map((name) => [name, account])) };
+  return simulateCluster({ seed: 1, faults: false, nodes: 6, stateMachines }, async (cluster) => {
+    const accountsOf = await openAccounts(cluster);
+    const readers = Array.from({ length: 48 }, (_, at) => `reader ${at}`);
+    expect(new Set(readers.map(partitionOf))).toEqual(new Set(names));
+    await (await DurableActors.open(cluster, 'club', club)).at('chess').collectFees(readers, 500);
+    await cluster.sleep(5_000);
+    for (const reader of readers) expect(await accountsOf(reader).at(reader).pay(200)).toBe(300);
+
+    // The first partition has lost its majority, and the fourth none of its members.
+    for (const node of ['a', 'b']) await cluster.faults.kill(node);
+    const stateIn = (name: string) => {
+      const reader = readers.find((one) => partitionOf(one) === name) ?? '';
+      return accountsOf(reader).get(reader);
+    };
+    await expect(stateIn('account.0')).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
+    expect(await stateIn('account.3')).toEqual({ owed: 300 });
+  });
+});

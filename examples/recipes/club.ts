@@ -1,0 +1,13 @@
+/** An actor that sends messages to partitioned accounts. */
+import { defineDurableActor } from 'quorate/services';
+import type account from '../library/account.ts';
+import { partitionOf } from './partitions.ts';
+
+export default defineDurableActor({
+  state: {},
+  methods: {
+    collectFees({ send }, readers: string[], cents: number) {
+      for (const reader of readers) send<typeof account>(partitionOf(reader), reader).charge(cents);
+    },
+  },
+});
