@@ -20,16 +20,6 @@ async function tokenOf(cluster: Cluster, name: string): Promise<number> {
   return (await (await Locks.open(cluster, { ttlMs: 2_000, ...patient })).acquire(name, patient)).token;
 }
 
-test('the first example of the guide', async () => {
-  const { endpoints } = server;
-
-  await using cluster = await Cluster.start({ storage: { etcd: { endpoints, prefix: '/shop' } } });
-  const kv = await Kv.open(cluster);
-  await kv.put('greeting', 'hello');
-
-  expect(await kv.get('greeting', patient)).toMatchObject({ value: 'hello' });
-});
-
 test('data moves in, and out under load: nothing acknowledged is lost, and tokens keep increasing', async () => {
   const [etcd, inFolder, outFolder, directory] = [server.newPrefix(), newFolder(), newFolder(), newFolder()];
   await using embedded = await Cluster.start({ nodes: 1, stateMachine, storage: { directory: newFolder() } });

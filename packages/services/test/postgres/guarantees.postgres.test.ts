@@ -1,4 +1,4 @@
-/** Each row of the table of guarantees in docs/guides/stores.md, on real servers. */
+/** Each row of the table of fail-overs in docs/reference/stores.md, on real servers. */
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
