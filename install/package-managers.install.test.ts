@@ -17,7 +17,7 @@ import {
   compile,
   esbuild,
   failsNamingTheSetting,
-  runsInvoiceOfReadme,
+  runsInvoiceOfGuide,
   runsMain,
   tsc,
 } from './uses.ts';
@@ -168,10 +168,10 @@ describe.each([
 
   // The files are the same whichever package manager installed them, so only npm's are run on every Node.
   test.each(manager === 'npm' ? nodes : [installer])(
-    'the invoice example of the README and the commands run on Node %i',
+    'the invoice example of the guide to locks and the commands run on Node %i',
     async (node) => {
       const app = await appOn(node, name);
-      await runsInvoiceOfReadme(app);
+      await runsInvoiceOfGuide(app);
       // `--no`: never a package of that name from the registry.
       await runsCommands(app, 'npx', '--no', '--');
     },
@@ -236,7 +236,7 @@ describe('the failures that the install page describes', () => {
   test('Bun installs no code from a git URL, and cannot build it when trusted', async () => {
     const app = await newProject(20, 'bun-git', 'Bun');
     await app.run('bun', 'add', sources.git);
-    await expect(runsInvoiceOfReadme(app)).rejects.toThrow('ERR_MODULE_NOT_FOUND');
+    await expect(runsInvoiceOfGuide(app)).rejects.toThrow('ERR_MODULE_NOT_FOUND');
     await expect(app.run('bun', 'pm', 'trust', 'quorate')).rejects.toThrow(
       'prepare script from "quorate" exited',
     );

@@ -13,13 +13,17 @@ const vite = ofCheckout('vite/bin/vite.js');
 const modules = ['main', 'counter', 'square'];
 const newData = (app: App): string => mkdtempSync(join(app.folder, 'data-'));
 
-const readme = readFileSync(join(root, 'README.md'), 'utf8');
-export const [cart = '', cartMain = '', , invoice = ''] = Array.from(
-  readme.matchAll(/^```ts\n(.*?)^```/gms),
-  ([, code]) => code,
-);
+function programsIn(page: string): (string | undefined)[] {
+  return Array.from(
+    readFileSync(join(root, page), 'utf8').matchAll(/^```ts\n(.*?)^```/gms),
+    ([, code]) => code,
+  );
+}
 
-export async function runsInvoiceOfReadme(app: App): Promise<void> {
+const [cart = '', cartMain = '', counter = '', swap = ''] = programsIn('README.md');
+export const [invoice = ''] = programsIn('docs/guides/locks.md');
+
+export async function runsInvoiceOfGuide(app: App): Promise<void> {
   app.write('first.mjs', invoice);
   const data = newData(app);
   expect(await app.node('first.mjs', data)).toEqual(['invoice 1']);
@@ -36,14 +40,15 @@ function linkTsx(app: App): string {
 /** In one folder and without arguments, as a reader runs them. */
 export async function runsBothExamplesOfReadme(app: App): Promise<void> {
   app.write('package.json', { type: 'module' });
-  app.write('invoice.mjs', invoice);
   app.write('cart.ts', cart);
   app.write('main.ts', cartMain);
-  const command = Reflect.get(process.features, 'typescript') ? ['main.ts'] : [linkTsx(app), 'main.ts'];
-  expect(await app.node(...command)).toEqual(['items: 1']);
+  app.write('counter.ts', counter);
+  app.write('swap.ts', swap);
+  const loader = Reflect.get(process.features, 'typescript') ? [] : [linkTsx(app)];
+  expect(await app.node(...loader, 'main.ts')).toEqual(['items: 1']);
   app.write('cart.ts', cart.replace('push(item)', 'push(item, item)'));
-  expect(await app.node(...command)).toEqual(['items: 3']);
-  expect(await app.node('invoice.mjs')).toEqual(['invoice 1']);
+  expect(await app.node(...loader, 'main.ts')).toEqual(['items: 3']);
+  expect(await app.node(...loader, 'swap.ts')).toEqual(['1', '2', 'multi-paxos 2']);
 }
 
 /** Runs a build of `app/main.ts`; `times` on the same data. */
