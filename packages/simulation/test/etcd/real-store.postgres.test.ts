@@ -1,7 +1,12 @@
 /** The store keeps the promises of `Store` on a real PostgreSQL behind pgbouncer. `npm run test:postgres` runs it. */
+import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { platformOf, type Store, type StoreUse } from '@quorate/consensus/internal';
+import { systemClock } from '@quorate/core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { Database } from '../../../consensus/dist/platform/stores/postgres/database.js';
+import { loadDriver } from '../../../consensus/dist/platform/stores/postgres/pg-driver.js';
+import { checkPostgresOptions } from '../../../consensus/dist/platform/stores/postgres-options.js';
 import { addressOf } from '../../../consensus/test/platform/stores/postgres/address.ts';
 import {
   eventually,
@@ -58,4 +63,19 @@ test('pruning keeps the proof for a store that has slept, and ends its watch', a
   );
   await eventually(() => expect(ends).toEqual([expect.stringContaining('too far behind')]));
   expect(await sleeper.transact([], [{ get: `${prefix}/a` }])).toMatchObject({ revision: revision + 10_300 });
+});
+
+test('plain rows are not read from tables that were restored since the last exchange', async () => {
+  const { url, prefix } = server.newPrefix();
+  const options = checkPostgresOptions({ url, prefix, schema: 'restored' });
+  const parts = { driver: await loadDriver(), options, clock: systemClock, nonce: randomUUID };
+  const database = new Database({ ...parts, access: 'create' });
+  onTestFinished(() => database.close());
+  const writes = [{ guards: [], operations: [{ put: `${prefix}/a`, value: Uint8Array.of(7) }] }];
+  const { reading } = await database.exchange({ writes, reads: [], since: null, presenceKey: undefined });
+  const wanted = [{ key: `${prefix}/a`, revision: reading.revision }];
+  expect(await database.fetch(wanted)).toEqual([Buffer.of(7)]);
+  // This gives the table a new file, as a restore does.
+  await server.sql('VACUUM FULL restored.prefixes');
+  expect(await database.fetch(wanted)).toEqual([]);
 });
