@@ -4,13 +4,18 @@ import { Cluster } from '@quorate/consensus';
 import { Database } from '@quorate/consensus/sql';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import { commandKind } from '../../dist/message.js';
+import room, { keptLines } from './room.mjs';
 import visitor from './visitor.mjs';
 
 /** A busy machine must not fail a call or end a lease. */
 export const patient = { timeoutMs: 300_000 };
 const task = new URL('../actors/job-id.mjs', import.meta.url);
+const waitingTask = new URL('./wait.mjs', import.meta.url);
 const actor = new URL('./visitor.mjs', import.meta.url);
-export const loadOptions = { stateMachines: { hosts: actor, guests: actor }, stopTimeoutMs: 120_000 };
+export const loadOptions = {
+  stateMachines: { hosts: actor, guests: actor, rooms: new URL('./room.mjs', import.meta.url) },
+  stopTimeoutMs: 120_000,
+};
 /** The log has to be compacted several times in each sixth of a run. */
 export const smallLogs = { snapshotEveryBytes: 2 * 2 ** 20, segmentBytes: 2 ** 20 };
 const note = 'n'.repeat(4_000);
@@ -47,8 +52,10 @@ export async function openLoad(
   const leased = { ...patient, ttlMs };
   const [kv, locks] = [await Kv.open(cluster, patient), await Locks.open(cluster, leased)];
   const jobs = await Jobs.open(cluster, { ...leased, concurrency: 1 });
+  const waitingJobs = await Jobs.open(cluster, { ...leased, work: ['waiting'], threads: false });
   const files = hasFiles ? await Files.open(cluster, leased) : undefined;
   const hosts = await DurableActors.open(cluster, 'hosts', visitor, { ...patient, jobs });
+  const rooms = await DurableActors.open(cluster, 'rooms', room, patient);
   const db = await Database.open(cluster, 'notes', patient);
   await db.run('create table if not exists notes (id integer primary key, note text)', [], patient);
   await db.run('create table if not exists archive (content blob)', [], patient);
@@ -89,6 +96,16 @@ export async function openLoad(
     await hosts.at(id, patient).leave();
   }
 
+  async function postTwice(idempotencyKey) {
+    const post = () => rooms.at('lobby', { ...patient, idempotencyKey }).post(note.slice(0, 500));
+    assert.equal(await post(), await post());
+  }
+
+  async function waitInJob(input) {
+    const id = await waitingJobs.enqueue(waitingTask, input, { ...patient, queue: 'waiting' });
+    assert.equal(await waitingJobs.wait(id, patient), input);
+  }
+
   async function passFile(path, copies) {
     const text = `${path} ${note}`.repeat(copies);
     await files.writeFile(path, text, patient);
@@ -105,6 +122,12 @@ export async function openLoad(
         : namesJob(id)
           ? runJob(`round-${id}`, namedJobBytes)
           : runJob(),
+    waitingJobs: () => all(5, waitInJob),
+    async posts(id) {
+      // A key of an interrupted round could expire between the two calls, so each process has its own.
+      await all(10, (at) => postTwice(`${process.pid}/${id}/${at}`));
+      assert.ok((await rooms.at('lobby', patient).count()) <= keptLines);
+    },
     actors: (id) => all(5, (at) => visit(`${id}/${at}`)),
     async sql(id) {
       await db.run('insert or replace into notes values (?, ?)', [id, note.repeat(5)], patient);
