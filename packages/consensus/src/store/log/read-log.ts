@@ -90,13 +90,14 @@ export async function* readRecords(
   store: StoreRequests,
   places: readonly RecordPlace[],
 ): AsyncGenerator<readonly LogRecord[]> {
-  for (let at = 0, wanted = pageRecordsMin; at < places.length; ) {
-    const fetched = store.fetch && (await store.fetch(places.slice(at, at + fetchedRecordsMax)));
+  for (let at = 0, wanted = pageRecordsMin, fetchCount = fetchedRecordsMax; at < places.length; ) {
+    const fetched = store.fetch && (await store.fetch(places.slice(at, at + fetchCount)));
     const values = fetched?.length ? fetched : await getRecords(store, places.slice(at, at + wanted));
     const records = values.map((value, number) => ({ ...(places[at + number] as RecordPlace), value }));
     at += records.length;
     const largestBytes = Math.max(...values.map(({ byteLength }) => byteLength));
     wanted = Math.min(Math.ceil(pageBytes / largestBytes), pageRecordsMax);
+    fetchCount = Math.min(4 * records.length, fetchedRecordsMax);
     yield records;
   }
 }

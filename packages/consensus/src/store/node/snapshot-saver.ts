@@ -239,6 +239,8 @@ export class SnapshotSaver {
     const { clock, state, log, feed } = this.#parts;
     const [{ count }, beganAtMs] = [feed.reached.place, clock.nowMs()];
     const bytes = await sizeOf(state.trials.take({ ...this.#takeOptions(), comparesResults: false }), clock);
+    // The copy of an earlier trial may have had to give way.
+    if (!state.trials.isComparing) this.#trial = undefined;
     const pauseMs = Math.max(weighing.everyMs, (clock.nowMs() - beganAtMs) / weighing.share);
     this.#weighed = { count, againAtMs: clock.nowMs() + pauseMs };
     if (bytes < (log.saved.newest?.sizeBytes ?? 0) / 2) this.want(count);
