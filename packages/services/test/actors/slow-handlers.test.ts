@@ -4,7 +4,7 @@ import type { ClusterOptions } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { firstWindow } from '../../src/actors/call-window.ts';
-import { type Postponement, timersBehind } from '../../src/actors/message.ts';
+import { type Postponement, timersBehind, turnMs } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
 import { call } from './log.ts';
 import { storage, type Way, ways } from './ways.ts';
@@ -328,6 +328,17 @@ test('on etcd a slow call succeeds while another instance keeps changing its act
     for (; !isOver; count++) await apps[1]?.workers.at('a', patient).work(0);
     const done = await at('a').look();
     expect([done.length, done[(await slow) - 1]]).toEqual([count + 1, 900]);
+  }));
+
+test('on etcd an instance gives up its turn when another has answered its slow call with the same key', () =>
+  play([...ways.etcd, ...ways.etcd, ...ways.etcd], async ({ world, apps }) => {
+    for (const [round, { workers }] of [...apps, ...apps].entries()) {
+      const keyed = { ...patient, idempotencyKey: `key ${round}` };
+      await Promise.all(apps.map((app) => app.workers.at('a', keyed).work(300)));
+      const beganAtMs = world.time.nowMs;
+      await workers.at('a', patient).look();
+      expect(world.time.nowMs - beganAtMs).toBeLessThan(turnMs / 2);
+    }
   }));
 
 test('on etcd a slow message is handled while two instances keep changing its actor', () =>
