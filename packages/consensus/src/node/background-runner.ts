@@ -1,6 +1,7 @@
 /** Runs the background work of each replica of a node for as long as it leads. */
 import { setMaxListeners } from 'node:events';
 import { type ActorContext, onAbort } from '@quorate/core';
+import type { CatalogEntry } from '../format/group-catalog.ts';
 import type { BackgroundWork } from '../replication/state/background-work.ts';
 import type { ReplicatedState } from '../replication/state/replicated-state.ts';
 import type { NodeGroups } from './node-groups.ts';
@@ -31,16 +32,16 @@ export class BackgroundRunner {
     return [...this.#running].flatMap(({ work }) => work.problems());
   }
 
-  /** @param first the state of group 0 */
+  /** @param entries of the catalog. Only a group that they list has background work */
   watch(
     group: number,
     replica: WatchedReplica,
     state: ReplicatedState,
-    first: ReplicatedState | undefined,
+    entries: Iterable<CatalogEntry>,
   ): void {
     const start = state.startBackgroundWork;
     if (start === undefined) return;
-    const name = [...(first?.catalog.entries() ?? [])].find(({ number }) => number === group)?.name;
+    const name = [...entries].find(({ number }) => number === group)?.name;
     if (name === undefined) return;
     const { clock, random, log } = this.#context;
     const groups = this.#groups;

@@ -58,7 +58,8 @@ export class PageImage implements SnapshotReader, PageCopy {
     if (this.#ended !== undefined) throw this.#ended;
     this.#notInFile = new Uint8Array(new SharedArrayBuffer(count));
     for (const pages of [held, this.#slots]) for (const number of pages.keys()) this.#notInFile[number] = 1;
-    return { file: base, notInFile: this.#notInFile };
+    // A scratch file has no path that a thread could open, and only this thread has its checksums.
+    return { file: base?.folder.isScratch === true ? undefined : base, notInFile: this.#notInFile };
   }
 
   /** Blocks the thread. */
@@ -90,6 +91,8 @@ export class PageImage implements SnapshotReader, PageCopy {
       for (const number of needed) this.#slots.set(number, this.#slots.size);
       if (this.#notInFile) for (const number of needed) Atomics.store(this.#notInFile, number, 1);
     } catch (error) {
+      // A spill can wait, whereas a snapshot that never completes would let the log in the store grow.
+      if (base.folder.isScratch && this.#ended === undefined) throw error;
       this.#ended ??= error;
     }
     if (this.#ended !== undefined) await this.close();

@@ -1,6 +1,6 @@
 /**
- * The pages of one database or tree: a file, and in memory the pages that have changed since. Without a folder, as on etcd, all
- * pages stay in memory.
+ * The pages of one database or tree: a file, and in memory the pages that have changed since. On a store the file is a
+ * scratch file, or there is none and all pages stay in memory.
  *
  * The replica's own snapshot holds only the changed pages. They are merged into the file after the log has named that
  * snapshot, so the file and the newest named snapshot always give the state, however a write was torn.
@@ -8,7 +8,7 @@
 import { crc32 } from 'node:zlib';
 import { freeIfLarge, invariant } from '@quorate/core';
 import { copyToShared } from '@quorate/core/internal';
-import type { PageChanges, StoredPages } from '../replication/state/paged.ts';
+import type { PageChanges, PageScratch, StoredPages } from '../replication/state/paged.ts';
 import { CacheShare, NodeCache } from '../replication/state/pages/node-cache.ts';
 import {
   isMerged,
@@ -75,6 +75,7 @@ export class Pages implements PageStore, StoredPages {
   /** An image that was taken without a file is not tracked, and may refer to any page that was frozen then. */
   #mayReusePages = true;
   hasSecondCopy = false;
+  isClosed = false;
   /** Lets the user of the pages write what it has kept back. */
   beforeFreeze: (() => void) | undefined;
   /** Lets the user of the pages free its caches, when they are closed or their replica has stopped. */
@@ -100,14 +101,20 @@ export class Pages implements PageStore, StoredPages {
   }
 
   /** For blank pages. @throws CodedError ERR_FOREIGN_DATA, ERR_FRAME_INVALID, ERR_LOG_CORRUPT, and errors of the disk */
-  async restore(saved: AsyncIterable<Uint8Array>, folder: PageFolder | undefined): Promise<void> {
+  async restore(
+    saved: AsyncIterable<Uint8Array>,
+    folder: PageFolder | undefined,
+    scratch?: PageScratch,
+  ): Promise<void> {
     const reader = new SnapshotChunks(saved);
     const head = await readHead(reader);
     this.count = head.count;
     this.marks = { digest: head.digest, timeMs: head.timeMs, level: head.level, failedWake: head.failedWake };
     this.tickets = head.tickets ?? [];
     try {
-      await (head.format === 1 ? this.#unpack(reader, head, folder) : this.#reopen(reader, head, folder));
+      await (head.format === 1
+        ? this.#unpack(reader, head, folder, scratch)
+        : this.#reopen(reader, head, folder));
     } catch (error) {
       await this.close();
       throw error;
@@ -213,9 +220,10 @@ export class Pages implements PageStore, StoredPages {
   async spill(folder: PageFolder): Promise<void> {
     invariant(!this.#isBaseDurable, 'a file that a snapshot refers to changes only by merges');
     this.#base ??= await folder.create();
+    if (this.isClosed) return folder.release(this.#base);
     const pages = this.#freeze();
-    for (const [number, page] of pages) sealed(page, number);
     await this.#writeOut(this.#base, pages, [...Uint32Array.from(pages.keys()).sort()], 0, () => undefined);
+    this.#mayReusePages ||= this.#frozen.size === 0;
   }
 
   async scan(first: number): Promise<number | undefined> {
@@ -232,6 +240,7 @@ export class Pages implements PageStore, StoredPages {
   }
 
   async close(): Promise<void> {
+    this.isClosed = true;
     this.#cached?.leave();
     this.onRelease?.();
     await Promise.all([...this.#images].map((image) => image.close()));
@@ -243,7 +252,12 @@ export class Pages implements PageStore, StoredPages {
     return (this.#base as PageFile).file.datasync();
   }
 
-  async #unpack(reader: SnapshotChunks, head: ImageHead, folder: PageFolder | undefined): Promise<void> {
+  async #unpack(
+    reader: SnapshotChunks,
+    head: ImageHead,
+    folder: PageFolder | undefined,
+    scratch: PageScratch | undefined,
+  ): Promise<void> {
     this.#base = await folder?.create();
     const file = this.#base?.file;
     const staged = takePiece();
@@ -252,6 +266,7 @@ export class Pages implements PageStore, StoredPages {
         if (!isIntact(page, number)) throw damaged('the snapshot', `page ${number} is damaged`);
         if (file === undefined) this.write(number, page);
       }
+      if (scratch !== undefined) await scratch.review(this);
       if (file === undefined) continue;
       if (first === 0) chunk.writeUInt32LE(0, stampAt);
       copyToShared(chunk, staged, 0);
@@ -333,8 +348,11 @@ export class Pages implements PageStore, StoredPages {
     for (let from = 0; from < numbers.length; from += piecePages) {
       const piece = numbers.slice(from, from + piecePages);
       for (const image of this.#images) await image.preserve(piece);
-      for (const [at, number] of piece.entries())
-        copyToShared(pages.get(number) as Buffer, staged, at * pageBytes);
+      for (const [at, number] of piece.entries()) {
+        const page = pages.get(number) as Buffer;
+        // The pages of a merge were sealed for their snapshot.
+        copyToShared(this.#isBaseDurable ? page : sealed(page, number), staged, at * pageBytes);
+      }
       if (piece[0] === 0) staged.writeUInt32LE(stamp, stampAt);
       await writePages(base, piece, staged);
       await this.sync();

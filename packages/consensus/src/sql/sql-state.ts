@@ -97,7 +97,7 @@ export class SqlState {
 
   async restore(image: AsyncIterable<Uint8Array>): Promise<void> {
     const [former, pages] = [this.pages, this.#newPages()];
-    await pages.restore(image, this.home.folder);
+    await pages.restore(image, this.home.folder, this.home.scratch);
     this.pages = pages;
     this.schemaFailure = undefined;
     await former.close();

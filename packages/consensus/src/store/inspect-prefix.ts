@@ -7,7 +7,7 @@ import { type Keys, keysOf } from '../platform/stores/keys.ts';
 import type { Break, Guard, Store, StoreRequests } from '../platform/stores/store.ts';
 import type { LogIndex } from '../protocols/protocol.ts';
 import { decodeGate, decodePresence, decodeRecord, decodeSnapshots, type Identity } from './format/values.ts';
-import { readChunks } from './log/chunks.ts';
+import { isIntact } from './log/chunks.ts';
 import { openPrefix, requireOwnCluster } from './log/open-prefix.ts';
 import { readLog, readRecords } from './log/read-log.ts';
 import { freeze, frozenAt } from './move/frozen-store.ts';
@@ -86,7 +86,7 @@ export async function inspectPrefix(parts: InspectParts): Promise<PrefixReport> 
       groups.push({ number, records: found.get(own.head)?.version ?? 0, snapshots });
       if (!verifies) return;
       for (const info of saved)
-        if ((await readChunks(store, own, info)) === undefined)
+        if (!(await isIntact(store, own, info)))
           problems.push(
             `the snapshot of ${describeGroup(number)} after record ${info.place.count} is damaged`,
           );

@@ -33,6 +33,7 @@ export interface InstanceOptions<D extends AnyDefinition = AnyDefinition>
   /** Default: `etcd`. */
   readonly engine?: 'etcd' | 'postgres';
   readonly upgradeDelayMs?: number;
+  readonly scratchDirectory?: false;
   readonly wallSkewMs?: number;
 }
 
@@ -62,6 +63,7 @@ export class SimulatedInstance<D extends AnyDefinition = StateMachineDefinition>
       version,
       acceptReplayedState = false,
       upgradeDelayMs,
+      scratchDirectory,
     } = options;
     machine.jumpWall(options.wallSkewMs ?? 0);
     this.process = machine.spawn({
@@ -80,7 +82,11 @@ export class SimulatedInstance<D extends AnyDefinition = StateMachineDefinition>
     this.warnings = this.process.warnings;
     this.#options = options;
     setMaxListeners(0, this.#ended.signal);
-    const place = { prefix: simulatedPrefix, ...(upgradeDelayMs !== undefined && { upgradeDelayMs }) };
+    const place = {
+      prefix: simulatedPrefix,
+      ...(upgradeDelayMs !== undefined && { upgradeDelayMs }),
+      ...(scratchDirectory !== undefined && { scratchDirectory }),
+    };
     this.started = this.process.start<D>({
       storage:
         options.engine === 'postgres'

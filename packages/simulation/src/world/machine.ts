@@ -3,6 +3,7 @@ import type { Random } from '@quorate/core';
 import { DiskDrive, type DiskLatency } from '../cluster/disk-drive.ts';
 import { SimulatedDisk } from '../cluster/simulated-disk.ts';
 import { Process, type ProcessOptions } from './process.ts';
+import { SimulatedScratch } from './simulated-scratch.ts';
 import { SimulatedSockets } from './simulated-sockets.ts';
 import type { Kernel, Surroundings } from './simulated-thread.ts';
 
@@ -15,6 +16,7 @@ export class Machine implements Kernel {
   readonly sockets: SimulatedSockets;
   readonly drive: DiskDrive;
   readonly locks = new Map<string, number>();
+  readonly scratch: SimulatedScratch = new SimulatedScratch();
   disk = new SimulatedDisk();
   wallSkewMs = 0;
   #processes: readonly Process[] = [];

@@ -50,6 +50,7 @@ export function installPlatform(thread: SimulatedThread, { modules, ...own }: Pr
     fileSystem,
     nodeDisk: () => fileSystem,
     makePrivateFolder: fileSystem.makeDirectory,
+    openScratchFile: kernel.world.hasScratchDisks ? () => kernel.scratch.open(thread) : undefined,
     async lockDirectory(directory) {
       await fileSystem.makeDirectory(directory);
       return lock(thread, directory, own.pid);

@@ -7,6 +7,7 @@ import { NodeClock, type NodeClockOptions } from '../cluster/virtual-time.ts';
 import type { SimulatedEtcd } from './simulated-etcd.ts';
 import type { SimulatedPostgres } from './simulated-postgres.ts';
 import type { SimulatedRoutes } from './simulated-routes.ts';
+import type { SimulatedScratch } from './simulated-scratch.ts';
 import type { SimulatedSockets, SocketsParts } from './simulated-sockets.ts';
 
 /** What all machines share. */
@@ -15,6 +16,7 @@ export interface Surroundings extends SocketsParts {
   readonly etcd: SimulatedEtcd;
   readonly postgres: SimulatedPostgres;
   readonly disksHaveSize: boolean;
+  readonly hasScratchDisks: boolean;
   readonly cacheBytes: number | undefined;
   readonly handlerLoadMs: number | undefined;
   statementMs(text: string): number;
@@ -26,6 +28,7 @@ export interface Kernel {
   readonly world: Surroundings;
   readonly random: Random;
   readonly disk: SimulatedDisk;
+  readonly scratch: SimulatedScratch;
   readonly wallSkewMs: number;
   readonly sockets: SimulatedSockets;
   /** The pid of the holder, by directory. */

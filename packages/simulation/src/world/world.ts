@@ -29,6 +29,8 @@ export class World {
   readonly postgres: SimulatedPostgres;
   /** Whether the threads that start from now on can ask their disks for free space. */
   disksHaveSize = false;
+  /** Whether the threads that start from now on have `Platform.openScratchFile`. */
+  hasScratchDisks = false;
   /** For the threads that start from now on. See `Platform.cacheBytes`. */
   cacheBytes: number | undefined;
   /**

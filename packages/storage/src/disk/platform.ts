@@ -21,6 +21,8 @@ export interface PlatformRules {
   readonly transientErrnos: readonly string[];
   /** Whether a file loses its name, by a removal or a rename onto it, while it is still open. */
   readonly removesOpenFiles: boolean;
+  /** Where an open file cannot lose its name: the flags with which the system removes it once it is closed. */
+  readonly removeOnCloseFlags?: number;
   readonly hasSocketFiles: boolean;
   readonly kernelLock?: KernelLockRules;
   readonly names?: { readonly forbidden: RegExp; readonly allowed: string };
@@ -39,6 +41,13 @@ const posix: PlatformRules = {
  */
 export const bsdLockFlags = { exclusive: 0x20 | constants.O_NONBLOCK, shared: 0x10 | constants.O_NONBLOCK };
 
+export const linuxRules = {
+  /** `O_TMPFILE`, for which Node has no name, creates a file that never has a name (open(2), `asm-generic/fcntl.h`). */
+  namelessFlags: 0o2000_0000 | constants.O_DIRECTORY,
+  /** The types that statfs(2) reports for tmpfs and ramfs. */
+  memoryTypes: [0x01021994, 0x858458f6],
+};
+
 const macOs: PlatformRules = {
   ...posix,
   // This is `UV_FS_O_EXLOCK` (libuv's `include/uv/unix.h`). `EWOULDBLOCK` of Apple's flock(2) is `EAGAIN` in Node.
@@ -55,6 +64,9 @@ const windows: PlatformRules = {
   transientErrnos: ['EPERM', 'EBUSY'],
   // Not every version of Windows and every file system deletes as POSIX does (`fs__unlink_rmdir` in `src/win/fs.c`).
   removesOpenFiles: false,
+  // `UV_FS_O_TEMPORARY` (`include/uv/win.h`) sets `FILE_FLAG_DELETE_ON_CLOSE` (`fs__open` in `src/win/fs.c`). The system
+  // closes the handles of a process however that ends (Microsoft, "Terminating a Process").
+  removeOnCloseFlags: 0x40,
   // libuv listens on named pipes instead (`pipe_alloc_accept` in `src/win/pipe.c`).
   hasSocketFiles: false,
   // `UV_FS_O_EXLOCK` (`include/uv/win.h`) sets the sharing mode to zero (`fs__open` in `src/win/fs.c`). Such a file cannot

@@ -4,6 +4,7 @@ import type { Random } from '@quorate/core';
 import { noEtcdFaults, oneOf, type Process, usualEtcdFaults } from '@quorate/simulation/internal';
 import { isStore, type Way } from './plan.ts';
 import type { Run } from './run.ts';
+import { strikeScratch } from './scratch-faults.ts';
 import type { Server } from './server.ts';
 import { MemberSite, type Site } from './site.ts';
 
@@ -205,6 +206,7 @@ export class Faults {
       run.background(this.#strikeOnce(random.fork(`strike ${left}`)));
     if (way === 'machines' && random.chance(0.3)) this.#slowDown(random);
     if (random.chance(0.3)) this.#setClock(random);
+    if (isStore(way) && run.has('scratch')) run.background(this.#strikeScratch(random.fork('scratch')));
   }
 
   async calm(): Promise<void> {
@@ -261,6 +263,12 @@ export class Faults {
     this.#slowMachines.add(name);
     run.world.routes.limit(name, mbits);
     run.tell(`fault: the line of the machine ${name} carries ${mbits} Mbit/s from now on`);
+  }
+
+  async #strikeScratch(random: Random): Promise<void> {
+    this.#pending += 1;
+    await strikeScratch(this.#site, random);
+    this.#pending -= 1;
   }
 
   async #strikeOnce(random: Random): Promise<void> {

@@ -25,6 +25,8 @@ export const featureShares = {
   earlyElections: 0.7,
   /** Leaders load the handlers ahead, and the opening of durable actors waits for that, as on real threads. */
   loadsAhead: 0.8,
+  /** On a store, pages and snapshots go to scratch files, which fill up or are damaged. */
+  scratch: 0.8,
 };
 
 export const slowWorkWeights = { none: 5, handlers: 1, statements: 1, commands: 1 };

@@ -51,6 +51,7 @@ export class Run {
     // A handful of actors fills it, so that they keep leaving the heap.
     this.world.cacheBytes = 2_048;
     if (plan.features.includes('loadsAhead')) this.world.handlerLoadMs = 50;
+    this.world.hasScratchDisks = plan.features.includes('scratch');
     this.clock = this.world.machine('reference').spawn().clock;
   }
 

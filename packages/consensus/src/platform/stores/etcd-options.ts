@@ -1,6 +1,13 @@
 /** The options under `storage.etcd`, and their checks. */
 import { optionInvalid } from '@quorate/core';
-import { checkFile, checkInteger, checkPrefix, fieldsOf, hidden } from './store-fields.ts';
+import {
+  checkFile,
+  checkInteger,
+  checkPrefix,
+  checkScratchDirectory,
+  fieldsOf,
+  hidden,
+} from './store-fields.ts';
 
 /** Paths of PEM files. They are read again for each new connection, so a renewed certificate needs no restart. */
 export interface EtcdTls {
@@ -20,6 +27,11 @@ export interface EtcdOptions {
    * `<prefix>/@/`.
    */
   readonly prefix: string;
+  /**
+   * An existing directory on a disk. Idle durable actors and SQL pages leave the memory for private files in it, which end
+   * with the process. With `false` they stay in memory. Default: the system's temporary directory.
+   */
+  readonly scratchDirectory?: string | false;
   /** For `https` endpoints. */
   readonly tls?: EtcdTls;
   /** An etcd user. It needs `password` or `passwordFile`. */
@@ -49,6 +61,7 @@ export function checkEtcdOptions(options: unknown): EtcdOptions {
   const names = [
     'endpoints',
     'prefix',
+    'scratchDirectory',
     'tls',
     'user',
     'password',
@@ -56,7 +69,11 @@ export function checkEtcdOptions(options: unknown): EtcdOptions {
     'quotaBytes',
     'upgradeDelayMs',
   ] as const;
-  const { endpoints, prefix, tls, quotaBytes, upgradeDelayMs, ...login } = fieldsOf(option, options, names);
+  const { endpoints, prefix, scratchDirectory, tls, quotaBytes, upgradeDelayMs, ...login } = fieldsOf(
+    option,
+    options,
+    names,
+  );
   const urls = checkEndpoints(endpoints);
   const isSecure = urls.map((url) => url.startsWith('https:'));
   if (isSecure.includes(false) && (tls !== undefined || isSecure.includes(true)))
@@ -64,6 +81,9 @@ export function checkEtcdOptions(options: unknown): EtcdOptions {
   return {
     endpoints: urls,
     prefix: checkPrefix(option, prefix),
+    ...(scratchDirectory !== undefined && {
+      scratchDirectory: checkScratchDirectory(option, scratchDirectory),
+    }),
     ...(tls === undefined ? {} : { tls: checkTls(tls) }),
     ...checkLogin(login),
     ...(quotaBytes === undefined ? {} : { quotaBytes: checkInteger(`${option}.quotaBytes`, quotaBytes, 1) }),

@@ -1,6 +1,13 @@
 /** The options under `storage.postgres`, and their checks. */
 import { optionInvalid } from '@quorate/core';
-import { checkFile, checkInteger, checkPrefix, fieldsOf, hidden } from './store-fields.ts';
+import {
+  checkFile,
+  checkInteger,
+  checkPrefix,
+  checkScratchDirectory,
+  fieldsOf,
+  hidden,
+} from './store-fields.ts';
 
 /** A PostgreSQL database that orders and keeps the log and the snapshots. */
 export interface PostgresOptions {
@@ -13,6 +20,11 @@ export interface PostgresOptions {
   readonly schema?: string;
   /** Instances with the same schema and prefix share their state. Up to 200 letters, digits and `_ . / -`. Default `/app`. */
   readonly prefix?: string;
+  /**
+   * An existing directory on a disk. Idle durable actors and SQL pages leave the memory for private files in it, which end
+   * with the process. With `false` they stay in memory. Default: the system's temporary directory.
+   */
+  readonly scratchDirectory?: string | false;
   /** The path of a file with the password. It is read for each new connection; a final line break is ignored. */
   readonly passwordFile?: string;
   /**
@@ -32,12 +44,13 @@ const option = 'storage.postgres';
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
-  const names = ['url', 'schema', 'prefix', 'passwordFile', 'upgradeDelayMs'] as const;
+  const names = ['url', 'schema', 'prefix', 'scratchDirectory', 'passwordFile', 'upgradeDelayMs'] as const;
   const given = typeof options === 'object' && !(options instanceof URL) ? options : { url: options };
   const {
     url,
     schema = 'quorate',
     prefix = '/app',
+    scratchDirectory,
     passwordFile,
     upgradeDelayMs,
   } = fieldsOf(option, given, names);
@@ -50,6 +63,9 @@ export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
     url,
     schema: checkSchema(`${option}.schema`, schema),
     prefix: checkPrefix(option, prefix),
+    ...(scratchDirectory !== undefined && {
+      scratchDirectory: checkScratchDirectory(option, scratchDirectory),
+    }),
     ...(passwordFile !== undefined && { passwordFile: checkFile(`${option}.passwordFile`, passwordFile) }),
     ...(upgradeDelayMs !== undefined && {
       upgradeDelayMs: checkInteger(`${option}.upgradeDelayMs`, upgradeDelayMs, 0),

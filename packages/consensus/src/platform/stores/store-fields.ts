@@ -25,6 +25,13 @@ export function checkPrefix(storage: string, prefix: unknown): string {
   throw optionInvalid(`${storage}.prefix`, prefix, allowed);
 }
 
+/** @param storage as for `checkPrefix`. @returns false, or the absolute path */
+export function checkScratchDirectory(storage: string, path: unknown): string | false {
+  if (path === false) return path;
+  if (typeof path === 'string' && /^[^\0\n]+$/.test(path)) return resolve(path);
+  throw optionInvalid(`${storage}.scratchDirectory`, path, 'the path of a directory, or false');
+}
+
 export function checkInteger(option: string, value: unknown, min: number): number {
   if (typeof value === 'number' && Number.isSafeInteger(value) && value >= min) return value;
   throw optionInvalid(option, value, `an integer of at least ${min}`);

@@ -15,6 +15,7 @@ export interface StorePlace {
   /** Without credentials. */
   readonly endpoints: readonly string[];
   readonly prefix: string;
+  readonly scratchDirectory: string | false | undefined;
   readonly upgradeDelayMs: number | undefined;
 }
 
@@ -36,9 +37,9 @@ export function checkStoreOptions(options: {
 }
 
 export function placeOf(options: StoreOptions): StorePlace {
-  const [engine, { prefix, upgradeDelayMs }, endpoints] =
+  const [engine, { prefix, scratchDirectory, upgradeDelayMs }, endpoints] =
     'etcd' in options
       ? (['etcd', options.etcd, options.etcd.endpoints] as const)
       : (['postgres', options.postgres, [endpointOf(options.postgres.url)]] as const);
-  return { engine, name: engineNames[engine], endpoints, prefix, upgradeDelayMs };
+  return { engine, name: engineNames[engine], endpoints, prefix, scratchDirectory, upgradeDelayMs };
 }

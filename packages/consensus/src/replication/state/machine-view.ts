@@ -220,6 +220,11 @@ export class MachineView {
     return this.folder && this.#machine.paged?.pages;
   }
 
+  /** Undefined unless the state consists of pages, wherever they are kept. */
+  get anyPages(): StoredPages | undefined {
+    return this.#machine.paged?.pages;
+  }
+
   /**
    * Answers queries from the current state, from the first on, as many as one message has room for. The others have to be
    * asked again.

@@ -15,8 +15,9 @@ export const pagedKey: unique symbol = Symbol.for('quorate.paged');
 export interface PagedHome {
   /** The time that a query sees. */
   wallMs?(): number;
-  /** Without one, all pages stay in memory. */
+  /** Without one, all pages stay in memory, or go to `scratch`. */
   folder?: PageFolder | undefined;
+  scratch?: PageScratch | undefined;
   cache?: NodeCache | undefined;
   room?: ConversionRoom;
   turns?: Turns;
@@ -26,6 +27,12 @@ export interface PagedHome {
   onFault?(fault: CodedError): void;
   /** See `Platform.onStatement`. */
   onStatement?: ((text: string) => void) | undefined;
+}
+
+/** On a store: takes pages out of the memory when the node has too many. */
+export interface PageScratch {
+  /** @param pages those that the group is changing or restoring. @returns what further changes have to wait for */
+  review(pages: StoredPages | undefined): Promise<void> | undefined;
 }
 
 /** What limits a conversion into pages, besides the disk of the folder. By default nothing does. */
@@ -56,6 +63,7 @@ export interface StoredPages {
   /** Whether the disk also holds an image of the pages, or the file that they replace. The next save removes that. */
   readonly hasSecondCopy: boolean;
   readonly cached: CacheShare;
+  readonly isClosed: boolean;
   /** @internal Frees what SQLite keeps of the pages. They can still be read. */
   readonly onRelease?: (() => void) | undefined;
   /** Moves the pages from memory into a temporary file. Only before the first call of `changes`. */

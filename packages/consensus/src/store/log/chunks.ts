@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { chunkKey, chunksOf, type Keys } from '../../platform/stores/keys.ts';
 import type { Operation, StoreRequests } from '../../platform/stores/store.ts';
 import { chunkBytes, type SnapshotInfo } from '../format/values.ts';
+import { Spool } from './spool.ts';
 
 /** Holds one chunk in memory at a time. @param write is called for each chunk, after the previous call has resolved */
 export async function writeChunks(
@@ -43,17 +44,25 @@ async function* inChunks(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
 export async function readChunks(
   store: StoreRequests,
   keys: Keys,
-  { claim, sha256 }: SnapshotInfo,
+  info: SnapshotInfo,
+  spool: Spool = new Spool(),
 ): Promise<AsyncIterable<Uint8Array> | undefined> {
-  const chunks: Uint8Array[] = [];
-  const hash = createHash('sha256');
-  for await (const { value } of store.scan(chunksOf(keys, claim), { pageKeys: 4, isBulk: true })) {
-    chunks.push(value);
-    hash.update(value);
-  }
-  return hash.digest('hex') === sha256 ? drained(chunks) : undefined;
+  spool.clear();
+  return (await isIntact(store, keys, info, spool)) ? spool.drained() : undefined;
 }
 
-async function* drained(chunks: Uint8Array[]): AsyncGenerator<Uint8Array> {
-  for (let chunk = chunks.shift(); chunk !== undefined; chunk = chunks.shift()) yield chunk;
+/** Whether no chunk is missing or changed. Without a spool it keeps none of them. */
+export async function isIntact(
+  store: StoreRequests,
+  keys: Keys,
+  { claim, sha256 }: SnapshotInfo,
+  spool?: Spool,
+): Promise<boolean> {
+  const hash = createHash('sha256');
+  for await (const { value } of store.scan(chunksOf(keys, claim), { pageKeys: 4, isBulk: true })) {
+    hash.update(value);
+    const adding = spool?.add(value);
+    if (adding !== undefined) await adding;
+  }
+  return hash.digest('hex') === sha256;
 }

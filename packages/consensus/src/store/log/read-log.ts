@@ -12,6 +12,7 @@ import {
 } from '../format/values.ts';
 import { readChunks } from './chunks.ts';
 import { groupRemoved } from './open-prefix.ts';
+import type { Spool } from './spool.ts';
 import { wasLost } from './trimmed-records.ts';
 
 export type RecordPlace = Place & { readonly key: string };
@@ -61,6 +62,7 @@ export async function readLog(
   keys: Keys,
   id: Guard,
   from: Place | undefined,
+  spool?: Spool,
 ): Promise<LogView> {
   for (;;) {
     const gets = [keys.id, keys.head, keys.gate, keys.mark, keys.saving, keys.snapshot, keys.writers].map(
@@ -68,7 +70,7 @@ export async function readLog(
     );
     const control = await store.transact(anchorOf(from ?? logStart), gets);
     const gate = gateIn(control, keys, id);
-    const base = await readBase(store, keys, control, from);
+    const base = await readBase(store, keys, control, from, spool);
     const after = base?.snapshot?.place ?? from ?? logStart;
     const places = base && (await listRecords(store, keys, control, after));
     if (base !== undefined && places !== undefined && base.damaged === undefined)
@@ -150,6 +152,7 @@ async function readBase(
   keys: Keys,
   control: Outcome,
   from: Place | undefined,
+  spool: Spool | undefined,
 ): Promise<Pick<LogView, 'snapshot' | 'damaged'> | undefined> {
   const [newest, previous] = decodeSnapshots(control.found.get(keys.snapshot));
   // Only the records before the previous snapshot are ever trimmed.
@@ -157,7 +160,7 @@ async function readBase(
   if (from !== undefined) requireAnchor(keys, control, from);
   if (!isTrimmed || newest === undefined) return { snapshot: undefined, damaged: undefined };
   for (const info of previous === undefined ? [newest] : [newest, previous]) {
-    const chunks = await readChunks(store, keys, info);
+    const chunks = await readChunks(store, keys, info, spool);
     if (chunks === undefined) continue;
     return { snapshot: { place: info.place, chunks }, damaged: info === newest ? undefined : newest };
   }

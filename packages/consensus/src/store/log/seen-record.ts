@@ -13,7 +13,7 @@ interface Seen {
 export class SeenRecord {
   readonly #prefix: string;
   readonly #newest: LastingValue<Seen>;
-  readonly #beforeRestart: Seen | undefined;
+  #beforeRestart: Seen | undefined;
 
   constructor(prefix: string, memory: SharedArrayBuffer) {
     this.#prefix = prefix;
@@ -24,6 +24,11 @@ export class SeenRecord {
   /** Only for a log that has passed {@link requireKept}. A store loses its newest records first, so one stands for all. */
   note(group: number, place: Place): void {
     if (place.revision > (this.#newest.get()?.place.revision ?? 0)) this.#newest.set({ group, place });
+  }
+
+  /** A group has dropped its state, and with it the last record that it would have looked for. */
+  restarted(): void {
+    this.#beforeRestart = this.#newest.get();
   }
 
   /** To be called after a log was first read. @throws CodedError ERR_STATE_DIVERGED; the errors of the store */

@@ -13,6 +13,7 @@ import { decodeMark, decodeRecord, logStart, type Mark } from '../format/values.
 import { passBreaks } from '../log/breaks.ts';
 import { openGroup, openPrefix, type Prefix } from '../log/open-prefix.ts';
 import { readLog, readRecords } from '../log/read-log.ts';
+import { type Scratch, Spool } from '../log/spool.ts';
 import { frozenAt } from './frozen-store.ts';
 
 export interface ReplayedGroup {
@@ -33,6 +34,8 @@ export interface ReplayParts {
   readonly prefix: string;
   readonly revision: number;
   readonly clock: Clock;
+  /** Gives the scratch files for one more group. Default: each state is in memory. */
+  newScratch?(): Scratch | undefined;
   /** @param key of a named group's state machine; undefined for that of group 0. @returns undefined if there is none */
   loadMachine(key: string | undefined): Promise<StateMachineDefinition | undefined>;
 }
@@ -60,7 +63,9 @@ export async function* replayGroups(parts: ReplayParts): AsyncGenerator<Replayed
     }
     const keys = keysOf(parts.prefix, entry?.number);
     const { state, firstVersion } = await openGroup(store, keys, prefix, machine ?? noMachine, entry);
-    await replay(store, keys, prefix, state);
+    const scratch = parts.newScratch?.();
+    if (scratch !== undefined) state.settle({ scratch });
+    await replay(store, keys, prefix, state, scratch);
     if (entry === undefined) entries.push(...state.catalog.entries());
     yield {
       number: entry?.number ?? 0,
@@ -72,6 +77,7 @@ export async function* replayGroups(parts: ReplayParts): AsyncGenerator<Replayed
       foundingVersion: firstVersion,
       snapshot: state.trials.take({ clock, isForBackup: true }),
     };
+    scratch?.close();
   }
 }
 
@@ -80,8 +86,9 @@ async function replay(
   keys: Keys,
   prefix: Prefix,
   state: ReplicatedState,
+  scratch: Scratch | undefined,
 ): Promise<void> {
-  const { control, snapshot, places } = await readLog(store, keys, prefix.id, undefined);
+  const { control, snapshot, places } = await readLog(store, keys, prefix.id, undefined, new Spool(scratch));
   const stored = control.found.get(keys.mark);
   const mark = stored && decodeMark(stored);
   passBreaks(prefix, state, (snapshot?.place ?? logStart).revision);
@@ -95,6 +102,7 @@ async function replay(
         if (state.isMigrating) await state.migrate();
       }
       requireAgreement(keys, mark, record.count, state);
+      if (scratch !== undefined) await scratch.review(state.anyPages);
     }
   }
 }

@@ -30,7 +30,8 @@ export class EngineGroups {
   readonly #parts: EngineGroupsParts;
   /** The groups in the catalog, by number. */
   readonly #named = new Map<number, GroupSlot>();
-  #changesSeen = 0;
+  /** The count of changes begins again when group 0 is loaded again. */
+  #seen: { readonly catalog: object; readonly changes: number } | undefined;
   /** The groups below this number have been seen in the catalog, or were found to be removed. */
   #nextNumber = groupsMax;
 
@@ -55,8 +56,8 @@ export class EngineGroups {
   }
 
   #follow(catalog: ReplicatedState['catalog']): void {
-    if (catalog.changes === this.#changesSeen) return;
-    this.#changesSeen = catalog.changes;
+    if (catalog === this.#seen?.catalog && catalog.changes === this.#seen.changes) return;
+    this.#seen = { catalog, changes: catalog.changes };
     const unlisted = new Set(this.#named.keys());
     for (; this.#nextNumber < catalog.nextNumber; this.#nextNumber++) unlisted.add(this.#nextNumber);
     for (const entry of catalog.entries()) {

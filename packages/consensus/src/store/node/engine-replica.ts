@@ -46,6 +46,7 @@ import type { Instances } from './instances.ts';
 import { LogOrder } from './log-order.ts';
 import { Marks } from './marks.ts';
 import { type Reached, RecordFeed } from './record-feed.ts';
+import type { GroupScratch } from './scratch.ts';
 import { SharedLeaseClock } from './shared-lease-clock.ts';
 import { type Connection, type LogItem, SharedLog } from './shared-log.ts';
 import { SnapshotSaver } from './snapshot-saver.ts';
@@ -77,6 +78,10 @@ export interface EngineReplicaParts extends SharedReplicaParts, OpenedGroup {
   readonly random: Random;
   /** Of the state machine of a named group. */
   readonly key?: string | undefined;
+  /** Undefined if everything stays in memory. The replica closes it. */
+  readonly scratch: GroupScratch | undefined;
+  /** Set if the group is loaded again: the last reign of the former replica, and another name for the records of this one. */
+  readonly again: { readonly reign: Reign; readonly writer: string } | undefined;
   readonly watchers: StatusWatchers;
   readonly warn: (message: string) => void;
   /** Called when the replica has begun to lead, and then whenever it has applied something. */
@@ -135,7 +140,12 @@ export class EngineReplica {
       replica: this,
     });
     const { applyQueue } = feed;
-    const log = new SharedLog({ ...parts, reader: feed, replica: this });
+    const log = new SharedLog({
+      ...parts,
+      writer: (parts.again ?? parts).writer,
+      reader: feed,
+      replica: this,
+    });
     const order = new LogOrder({ clock, state, log, feed, replica: this });
     const wake = (): void => this.#wake();
     const marks = new Marks({ ...parts, log, feed, standInMs });
@@ -272,7 +282,11 @@ export class EngineReplica {
 
   status(): Pick<ReplicaStatus, 'role' | 'leader' | 'reign' | 'isLoading'> {
     const isLoading = this.#order.leads && this.state.handlerThreads?.isLoading();
-    return { ...this.#order.status(), reign: this.#joins as Reign, isLoading };
+    return {
+      ...this.#order.status(),
+      reign: ((this.#parts.again?.reign ?? 0) + this.#joins) as Reign,
+      isLoading,
+    };
   }
 
   receive(message: ClientRequest, from: ActorRef): void {
@@ -283,6 +297,7 @@ export class EngineReplica {
     if (this.#isStopped) return;
     this.reads.tick();
     this.#waitingReads.tick();
+    if (this.#feed.isSettled) this.#reviewPages();
     if (this.#parts.store.full !== undefined && this.#upgrade.isHolding) this.proposals.release();
     if (!this.#mayWrite) return;
     this.#wallClock.review();
@@ -331,6 +346,7 @@ export class EngineReplica {
     this.#wallClock.stop();
     this.#order.end();
     this.state.release();
+    this.#parts.scratch?.close();
   }
 
   /** Stops, and tells the clients that wait. */
@@ -375,6 +391,7 @@ export class EngineReplica {
     this.#wallClock.review();
     this.#marks.reached(count);
     this.#saver.reached(reached);
+    this.#reviewPages();
     if (!this.#mayWrite) return;
     if (state.effects?.awaitsTurn?.() === true) this.#parts.store.expectNews();
     this.#reviewSnapshot();
@@ -424,6 +441,11 @@ export class EngineReplica {
     if (this.#mayWrite) this.proposals.proposeWake();
   }
 
+  #reviewPages(): void {
+    const spilled = this.#parts.scratch?.review(this.state.anyPages);
+    if (spilled !== undefined) this.#feed.applyQueue.holdUntil(spilled);
+  }
+
   #reviewSnapshot(): void {
     const gate = this.#connection?.gate;
     if (gate?.state === 'open') this.#saver.review({ key: this.#parts.keys.gate, revision: gate.revision });
@@ -457,6 +479,8 @@ export class EngineReplica {
       appTurns: budgets.appTurns,
       side,
       cache: budgets.cache,
+      scratch: this.#parts.scratch,
+      onFault: (fault) => this.fail(fault),
       room: {
         memory,
         quota: {
@@ -471,8 +495,8 @@ export class EngineReplica {
     const tellOfThrow = tellingOfThrows(clock, warn, state);
     state.checkQueries(clock, warn);
     state.listenToThrows((method, error) => {
-      // What is replayed at a start was reported when it happened.
-      if (this.hasJoined) tellOfThrow(method, error);
+      // What is replayed at a start was reported when it happened. The error of a damaged page reaches no caller.
+      if (this.hasJoined && !this.#isStopped) tellOfThrow(method, error);
     });
   }
 }

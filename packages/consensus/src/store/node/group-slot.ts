@@ -3,6 +3,7 @@ import {
   type ActorContext,
   type ActorRef,
   type Behavior,
+  type CodedError,
   type ErrorCode,
   errorToData,
   hasCode,
@@ -19,16 +20,27 @@ import { answerAsStopped, HandledRequests, StatusWatchers } from '../../replicat
 import type { StateMachineDefinition } from '../../replication/state-machine.ts';
 import { foundingEpoch } from '../format/values.ts';
 import { openGroup, type Prefix } from '../log/open-prefix.ts';
-import { EngineReplica, rejectChange, type SharedReplicaParts } from './engine-replica.ts';
+import {
+  EngineReplica,
+  type EngineReplicaParts,
+  rejectChange,
+  type SharedReplicaParts,
+} from './engine-replica.ts';
+import { GroupScratch, type ScratchDisk } from './scratch.ts';
 
 /** What all slots of an instance share. */
 export interface SharedSlotParts extends SharedReplicaParts {
   /** The option `prefix`. */
   readonly prefixName: string;
+  readonly scratchDisk: ScratchDisk | undefined;
+  /** A fresh random string of at most 36 characters on each call, without a dot. */
+  readonly nonce: () => string;
   /** Repeats `work` for as long as the store fails. */
   readonly retrying: <T>(work: () => Promise<T>) => Promise<T>;
-  /** Lets a checker look inside. */
-  readonly onOpened?: ((group: number, replica: EngineReplica) => void) | undefined;
+  /** Lets a checker look inside. It is called again if the group is loaded again. */
+  readonly onOpened?:
+    | ((group: number, replica: EngineReplica, entry: CatalogEntry | undefined) => void)
+    | undefined;
 }
 
 export interface GroupSlotParts extends SharedSlotParts {
@@ -41,6 +53,9 @@ export interface GroupSlotParts extends SharedSlotParts {
   readonly onFailure?: (error: unknown) => void;
 }
 
+/** After so many damaged scratch files a group stays in memory, so that a bad disk cannot keep it loading. */
+const damagesMax = 2;
+
 export class GroupSlot {
   readonly group: number;
   readonly #context: ActorContext;
@@ -51,6 +66,8 @@ export class GroupSlot {
   /** The epoch and the reign of the last replica. A client ignores a status with lower ones. */
   #last = { epoch: 1, reign: 0 as Reign };
   #failure: ReplicaStatus['failure'];
+  #scratch: GroupScratch | undefined;
+  #damages = 0;
   readonly #madeAtMs: number;
   #isRemoved = false;
   #isEnded = false;
@@ -139,7 +156,7 @@ export class GroupSlot {
     answerAsStopped(message, from, this.#watchers);
   }
 
-  async #open(): Promise<void> {
+  async #open(again?: EngineReplicaParts['again']): Promise<void> {
     const { group } = this;
     const { clock, random } = this.#context;
     const { store, instances, prefixName, entry, retrying, onOpened, onCurrent } = this.#parts;
@@ -149,6 +166,9 @@ export class GroupSlot {
     await retrying(() => instances.noteStart());
     if (!this.#isEnded) await instances.runs(group, opened.state.versions);
     if (this.#isEnded) return;
+    const { scratchDisk } = this.#parts;
+    const usesDisk = scratchDisk !== undefined && this.#damages < damagesMax;
+    this.#scratch = usesDisk ? new GroupScratch(scratchDisk, (error) => replica.fail(error)) : undefined;
     const replica: EngineReplica = new EngineReplica({
       ...this.#parts,
       ...opened,
@@ -159,27 +179,48 @@ export class GroupSlot {
       foundingLevel: (entry?.firstEpoch ?? foundingEpoch).level,
       clock,
       random,
+      scratch: this.#scratch,
+      again,
+      // Whoever accepted another state has meant the start.
+      acceptReplayedState: this.#parts.acceptReplayedState && (again?.reign ?? 0) === 0,
       watchers: this.#watchers,
-      warn: (message) => this.#context.log.warn(`${describeGroup(entry?.name ?? group)}: ${message}`),
+      warn: (message) => this.#warn(message),
       onCurrent: () => onCurrent?.(replica),
       onFailure: (error) => this.#fail(error),
     });
     this.#replica = replica;
-    onOpened?.(group, replica);
+    onOpened?.(group, replica, entry);
     replica.start();
   }
 
   /** An error here is a bug. The replica stops and reports it; otherwise its actor would end silently. */
   #guarded(run: () => void): void {
+    const replica = this.#replica;
     try {
       run();
     } catch (error) {
-      this.#fail(error);
+      // A damaged page has ended its replica by the time that its error arrives here.
+      if (replica === this.#replica) this.#fail(error);
     }
+  }
+
+  #warn(message: string): void {
+    this.#context.log.warn(`${describeGroup(this.#parts.entry?.name ?? this.group)}: ${message}`);
+  }
+
+  /** The store has all that the scratch file had. Clients wait meanwhile, as after a lost connection. */
+  #loadAgain(damage: CodedError): void {
+    const { seen, nonce } = this.#parts;
+    const where = ++this.#damages < damagesMax ? '' : ', and stays in memory from now on';
+    this.#warn(`${damage.message}. Nothing is lost: the data is loaded from the store again${where}`);
+    this.#dropReplica();
+    seen.restarted();
+    this.#open({ reign: this.#last.reign, writer: nonce() }).catch((error: unknown) => this.#fail(error));
   }
 
   #fail(error: unknown): void {
     if (this.#isEnded) return;
+    if (this.#scratch?.damage !== undefined) return this.#loadAgain(this.#scratch.damage);
     const { entry, onFailure } = this.#parts;
     if (entry !== undefined && hasCode(error, 'ERR_NOT_FOUND')) return this.#endAsRemoved();
     const { code, message } = errorToData(error);
@@ -194,13 +235,18 @@ export class GroupSlot {
 
   /** Frees the state, and stops holding up the upgrades of the other instances. */
   #end(): void {
+    this.#isEnded = true;
+    this.#dropReplica();
+    this.#parts.instances.stopped(this.group, this.#failure !== undefined);
+  }
+
+  #dropReplica(): void {
     const replica = this.#replica;
     const { epoch, reign } = this.status();
     this.#last = { epoch, reign };
-    this.#isEnded = true;
     this.#replica = undefined;
+    this.#scratch = undefined;
     replica?.close();
     this.#watchers.publish();
-    this.#parts.instances.stopped(this.group, this.#failure !== undefined);
   }
 }

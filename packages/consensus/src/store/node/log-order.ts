@@ -22,6 +22,8 @@ export interface LogOrderParts {
   readonly replica: {
     readonly proposals: Pick<Proposals, 'accepted'>;
     readonly reads: Pick<Reads, 'ready' | 'refused'>;
+    /** A read has found a fault of the state. */
+    fail(error: unknown): void;
   };
 }
 
@@ -90,7 +92,8 @@ export class LogOrder implements Order {
         return;
       case 'read':
         if (work === undefined) return replica.reads.refused(input.read);
-        if (work.unasked.push(input.read) === 1) clock.defer(() => void this.#ask(work));
+        if (work.unasked.push(input.read) === 1)
+          clock.defer(() => void this.#ask(work).catch((error: unknown) => replica.fail(error)));
         return;
       default:
         return assertNever(input, 'input');

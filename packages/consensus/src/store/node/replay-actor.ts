@@ -4,21 +4,32 @@ import { encodeNextEpoch } from '../../format/epoch.ts';
 import { loadMachine } from '../../node/node-machines.ts';
 import { partsOfSnapshot } from '../../node/part-stream.ts';
 import { platformOf } from '../../platform/platform.ts';
+import { placeOf } from '../../platform/stores/store-options.ts';
+import { NodeBudgets } from '../../replication/replica/node-budgets.ts';
 import { freeze } from '../move/frozen-store.ts';
 import { replayGroups } from '../move/replay-groups.ts';
 import type { ReplayAnswer, ReplayArgument } from '../move/replay-messages.ts';
+import { GroupScratch, scratchDiskOf } from './scratch.ts';
 
 export default defineActor<null, ReplayAnswer>((context): Behavior<null, ReplayAnswer> => {
   const platform = platformOf(context.clock);
   platform.outliveAppErrors(silentLog);
   const { storage, prefix, revision, stateMachine, stateMachines } = context.argument as ReplayArgument;
+  const { clock } = context;
+  const disk = scratchDiskOf({
+    clock,
+    directory: placeOf(storage).scratchDirectory,
+    budgets: new NodeBudgets(clock),
+    warn: () => undefined,
+  });
   async function* answers(): AsyncGenerator<ReplayAnswer, null> {
     const store = await platform.openStore(storage, { access: 'read' });
     const groups = replayGroups({
       store,
       prefix,
-      revision: (await freeze(store, context.clock)) ?? revision,
-      clock: context.clock,
+      revision: (await freeze(store, clock)) ?? revision,
+      clock,
+      newScratch: () => disk && new GroupScratch(disk),
       async loadMachine(key) {
         const module = key === undefined ? stateMachine : stateMachines.get(key);
         return module === undefined ? undefined : loadMachine(module, {}, platform);

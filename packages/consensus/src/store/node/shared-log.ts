@@ -31,6 +31,7 @@ import {
   readRecords,
 } from '../log/read-log.ts';
 import type { SeenRecord } from '../log/seen-record.ts';
+import { type Scratch, Spool } from '../log/spool.ts';
 import { LoadProgress } from './load-progress.ts';
 import { LogCursor } from './log-cursor.ts';
 import { isTemporary, type WatchedStore } from './watched-store.ts';
@@ -79,6 +80,7 @@ export interface SharedLogParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly reader: LogReader;
+  readonly scratch?: Scratch | undefined;
   readonly replica: {
     /** The connection has ended. What was sent may still be appended. */
     lost(): void;
@@ -120,6 +122,8 @@ export class SharedLog {
   /** Joins since the last sign that one has worked. */
   #attempts = 0;
   #retry: Timer | undefined;
+  /** Joins share it until one has passed its snapshot to the reader, so that a failed join leaves no file open. */
+  #spool: Spool | undefined;
   #isStopped = false;
 
   constructor(parts: SharedLogParts) {
@@ -236,11 +240,13 @@ export class SharedLog {
   async #join(): Promise<void> {
     const { store, keys, prefix, seen, reader, replica } = this.#parts;
     await reader.room();
+    this.#spool ??= new Spool(this.#parts.scratch);
     const { control, gate, snapshot, damaged, places } = await readLog(
       this.progress.counting(store, keys),
       keys,
       prefix.id,
       this.#cursor.last,
+      this.#spool,
     );
     if (this.#isStopped) return;
     requireOwnCluster(keys, prefix, control.clusterId);
@@ -253,6 +259,8 @@ export class SharedLog {
     if (mark !== undefined && this.#markRevision === 0) this.#firstMarkCount = decodeMark(mark).count;
     for (const stored of control.found.values()) this.#noteSaving(stored);
     if (snapshot !== undefined) reader.add({ type: 'snapshot', snapshot });
+    else this.#spool.clear();
+    this.#spool = undefined;
     this.#moveTo(snapshot?.place ?? this.#cursor.last ?? logStart);
     for await (const records of readRecords(store, places)) {
       for (const record of records) this.#take(record);

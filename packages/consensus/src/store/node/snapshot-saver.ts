@@ -16,7 +16,7 @@ import type { ReplicatedState } from '../../replication/state/replicated-state.t
 import type { TakeOptions } from '../../replication/state/snapshot-trials.ts';
 import { TimeSlices } from '../../replication/state/time-slices.ts';
 import { chunkBytes, encodeJson, type Place, type SnapshotInfo } from '../format/values.ts';
-import { readChunks, writeChunks } from '../log/chunks.ts';
+import { isIntact, writeChunks } from '../log/chunks.ts';
 import { anchorOf } from '../log/read-log.ts';
 import { listWriters } from '../log/trimmed-records.ts';
 import type { Marks } from './marks.ts';
@@ -316,7 +316,7 @@ export class SnapshotSaver {
     const { newest } = log.saved;
     const saving = { key: keys.saving, revision: await this.#claim(guards) };
     const release = [{ put: keys.saving, value: new Uint8Array(0) }, { get: keys.saving }];
-    if (newest !== undefined && (await readChunks(store, keys, newest)) !== undefined) {
+    if (newest !== undefined && (await isIntact(store, keys, newest))) {
       // Readers take the second entry for the place up to which the log is trimmed.
       const listed = { put: keys.snapshot, value: encodeJson([newest, newest]) };
       const older = { remove: keys.chunks, until: chunksOf(keys, newest.claim) };

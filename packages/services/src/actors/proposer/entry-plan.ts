@@ -107,7 +107,12 @@ export class EntryPlan {
     // The result is not logged again, but the results of a batch are bounded by the size of its draft.
     this.draft.bytes += bytesOf(answer.result);
     // A change of the actor passes this proposer's turn on (see `Contention`), which a slow handler still needs.
-    this.#turns.logKeyed(number, id, call, this.#parts.slow.occupies(id, call[5]) ? this.draft.peek('') : drafted);
+    this.#turns.logKeyed(
+      number,
+      id,
+      call,
+      this.#parts.slow.occupies(id, call[5]) ? this.draft.peek('') : drafted,
+    );
     return false;
   }
 

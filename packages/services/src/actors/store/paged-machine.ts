@@ -35,7 +35,7 @@ class ActorPages implements Paged {
     const [former, pages] = [this.pages, this.#blankPages()];
     const [hasPages, chunks] = await startsWithPages(saved as AsyncIterable<Uint8Array>);
     try {
-      if (hasPages) await pages.restore(chunks, this.home.folder);
+      if (hasPages) await pages.restore(chunks, this.home.folder, this.home.scratch);
       const state = new GroupState(new TreeShelves(pages));
       // The upgrade from a definition with `migrate` brings a snapshot of the heap.
       this.state = hasPages ? state : await GroupState.restore(chunks, undefined, state);

@@ -2,14 +2,17 @@
 import type { Clock, Timer } from '@quorate/core';
 import type { SnapshotPlace } from '../snapshots/state-file.ts';
 
-export interface PagedGroup {
+export interface UnsavedGroup {
   /** Whether `save` may be called now. */
   readonly canSave: boolean;
-  readonly images: { needs(index: number): boolean };
   save(): void;
+  /** See `StoredPages.scan`. It never rejects. A scratch file needs none, because its damage loses nothing. */
+  scan?(first: number): Promise<number | undefined>;
+}
+
+export interface PagedGroup extends UnsavedGroup {
+  readonly images: { needs(index: number): boolean };
   compact(place: SnapshotPlace): void;
-  /** See `StoredPages.scan`. It never rejects. */
-  scan(first: number): Promise<number | undefined>;
 }
 
 /** The entries between two snapshots of a group. */
@@ -33,7 +36,7 @@ export class NodePages {
   /** How many groups are being saved. */
   saving = 0;
   readonly #clock: Pick<Clock, 'after'>;
-  readonly #unsaved = new Map<PagedGroup, number>();
+  readonly #unsaved = new Map<UnsavedGroup, number>();
   /** Oldest first. */
   readonly #kept = new Set<Stretch>();
   #keptBytes = 0;
@@ -43,13 +46,13 @@ export class NodePages {
     this.#clock = clock;
   }
 
-  count(group: PagedGroup, unsavedBytes: number): void {
+  count(group: UnsavedGroup, unsavedBytes: number): void {
     this.unsavedBytes += unsavedBytes - (this.#unsaved.get(group) ?? 0);
     this.#unsaved.set(group, unsavedBytes);
     if (this.#scanTimer === undefined) this.#scanAfter(firstScanMs, [], 0);
   }
 
-  leave(group: PagedGroup): void {
+  leave(group: UnsavedGroup): void {
     this.count(group, 0);
     this.#unsaved.delete(group);
     this.forgetEntries(group);
@@ -61,7 +64,7 @@ export class NodePages {
   /** Saves the group for which that frees most, which may be an idle one. One far below the average is not worth it. */
   saveLargest(): void {
     if (this.saving >= savingMax) return;
-    let largest: PagedGroup | undefined;
+    let largest: UnsavedGroup | undefined;
     let most = this.unsavedBytes / this.#unsaved.size / 2;
     for (const [group, bytes] of this.#unsaved)
       if (bytes > most && group.canSave) [largest, most] = [group, bytes];
@@ -82,7 +85,7 @@ export class NodePages {
     }
   }
 
-  forgetEntries(group: PagedGroup): void {
+  forgetEntries(group: UnsavedGroup): void {
     for (const stretch of this.#kept) if (stretch.group === group) this.#forget(stretch);
   }
 
@@ -92,10 +95,10 @@ export class NodePages {
   }
 
   /** @param left the groups of this round, of which the last is being scanned; empty to begin a round */
-  #scanAfter(delayMs: number, left: PagedGroup[], first: number): void {
+  #scanAfter(delayMs: number, left: UnsavedGroup[], first: number): void {
     const timer = this.#clock.after(delayMs, async () => {
       if (left.length === 0) left.push(...this.#unsaved.keys());
-      const next = await left.at(-1)?.scan(first);
+      const next = await left.at(-1)?.scan?.(first);
       if (next === undefined) left.pop();
       if (this.#scanTimer === timer)
         this.#scanAfter(left.length === 0 ? scanRestMs : scanStepMs, left, next ?? 0);

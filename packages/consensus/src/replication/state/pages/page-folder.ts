@@ -65,6 +65,8 @@ export class PageFolder {
   isUsed = false;
   /** Whether the file system is, as with `storage: 'memory'`. */
   isInMemory = false;
+  /** Whether its files have no names, and only save memory: pages that it refuses can stay where they are. */
+  isScratch = false;
   readonly space: PageSpace;
   readonly #fileSystem: FileSystem;
   readonly #nodeDirectory: string;

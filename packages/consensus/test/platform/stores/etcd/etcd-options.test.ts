@@ -46,6 +46,7 @@ test.each([
   ['.user', { ...plain, user: ['shop', 'secret'] }],
   ['.endpoints', { ...plain, endpoints: [{ url: plain.endpoints[0], password: 'a"secret' }] }],
   ['.endpoints', { ...plain, endpoints: ['root:secret@127.0.0.1:2379'] }],
+  ['.scratchDirectory', { ...plain, scratchDirectory: true }],
   ['.quotaBytes', { ...plain, quotaBytes: 0 }],
   ['.upgradeDelayMs', { ...plain, upgradeDelayMs: '5m' }],
   ['.password', { ...plain, user: 'shop' }],

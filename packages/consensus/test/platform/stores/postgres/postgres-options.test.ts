@@ -38,6 +38,7 @@ test.each([
   [{ url, schema: 'pg_shop' }, '.schema'],
   [{ url, schema: 'a'.repeat(64) }, '.schema'],
   [{ url, prefix: "/it's" }, '.prefix'],
+  [{ url, scratchDirectory: '' }, '.scratchDirectory'],
   [{ url, upgradeDelayMs: -1 }, '.upgradeDelayMs'],
   [{ url, password: 'hunter2' }, '.password'],
 ])('%j is rejected without showing the password', (options, path) => {
