@@ -134,7 +134,7 @@ export class SnapshotSaver {
     const nowMs = clock.nowMs();
     const dueBytes = Math.max(store.quota.snapshotInterval(everyBytes), log.saved.newest?.sizeBytes ?? 0);
     const { afterCount, bytes } = this.#countUnsaved();
-    if (state.pages !== undefined && this.#wantedCount <= afterCount)
+    if (state.anyPages !== undefined && this.#wantedCount <= afterCount)
       store.quota.releaseConversion(this.#parts.keys.group);
     const isSlow = state.unsavedMs > slowReplayMs && this.#isDueByTime();
     const isDue =
@@ -229,7 +229,7 @@ export class SnapshotSaver {
   #mayHaveShrunk(nowMs: number): boolean {
     const { state, log, feed, everyBytes } = this.#parts;
     const { newest } = log.saved;
-    if (newest === undefined || newest.sizeBytes < everyBytes || state.pages !== undefined) return false;
+    if (newest === undefined || newest.sizeBytes < everyBytes || state.anyPages !== undefined) return false;
     const hasChanged = feed.reached.place.count > Math.max(this.#weighed.count, newest.place.count);
     const isTime = nowMs >= Math.max(this.#weighed.againAtMs, this.#notBeforeMs) && !this.#isFinishing;
     return hasChanged && isTime && feed.reached.isOwn && !state.trials.failure && this.#work === undefined;
