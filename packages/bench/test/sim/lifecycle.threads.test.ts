@@ -247,6 +247,15 @@ describe('seeds that have found a fault', () => {
     await reaching(31130100, plan, /the clock of b is off by -1 h/);
   });
 
+  test('a timer that migrates its actor waits for a minute if a heap is full', async () => {
+    const plan: Plan = {
+      way: 'postgres',
+      features: ['bank', 'history', 'catalog', 'earlyElections', 'loadsAhead', 'scratch'],
+      slowWork: 'statements',
+    };
+    await passing(96400134, plan);
+  });
+
   test('an instance that verifies its snapshots does not fall behind the slow commands of the others', async () => {
     const plan: Plan = {
       way: 'postgres',

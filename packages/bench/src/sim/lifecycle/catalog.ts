@@ -109,12 +109,12 @@ export class Catalog {
     return (await this.#read(write)) !== undefined;
   }
 
-  /** A read comes after the due timers of its actor. Only a handler that has thrown may make one of them wait. */
+  /** A read comes after the due timers of its actor. Only a handler that has failed may make one of them wait. */
   async requirePublished(write: Write, dueByMs: number): Promise<void> {
     const { id, acknowledgedMs } = write;
     const delayMs = delayOf(write);
     if (acknowledgedMs === undefined || delayMs === undefined || acknowledgedMs + delayMs > dueByMs) return;
-    if ((await this.#read(write))?.published === 0 && !this.#run.outage.hasFailed(`the timer of ${id}`))
+    if ((await this.#read(write))?.published === 0 && !this.#run.outage.mayHaveFailed(`the timer of ${id}`))
       throw new Error(`the timer of ${id} is overdue, although its handler has never failed`);
   }
 
@@ -126,7 +126,7 @@ export class Catalog {
 
   async isFinished(write: Write): Promise<boolean> {
     // Without a call, a timer that has failed would wait for a minute.
-    if (this.#run.outage.hasFailed(`the timer of ${write.id}`)) await this.touch(write.id);
+    if (this.#run.outage.mayHaveFailed(`the timer of ${write.id}`)) await this.touch(write.id);
     const isWaiting = delayOf(write) !== undefined && (await this.#read(write))?.published === 0;
     return !isWaiting && this.isIndexed(write);
   }

@@ -49,11 +49,12 @@ export const strikes = {
     target.crashThread(name);
     return { what: `the thread of node ${name} crashes in ${process.name}` };
   },
-  memory({ site, target }) {
+  memory({ run, site, target, durationMs }) {
     const { process } = target;
     if (process === undefined || process.memory.leakedShare > 0) return undefined;
     const ownsDirectory = site.terminal === target.machine && process.nodes.size > 0;
     process.memory.leakedShare = 0.8;
+    run.outage.lacksRoomFor(durationMs);
     return {
       what: `the heap of ${target.name} is nearly full`,
       end: () => void Object.assign(process.memory, { leakedShare: 0 }),
