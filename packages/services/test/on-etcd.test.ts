@@ -1,7 +1,7 @@
 // @module-tag slow
 /** What differs for the services on etcd. `contract/on-etcd.test.ts` has what does not. */
 import { basename } from 'node:path';
-import { type ActorSource, defineServiceActor } from '@quorate/consensus';
+import { type ActorSource, defineServiceActor, defineStateMachine } from '@quorate/consensus';
 import { environmentOf, PostgresStore } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
@@ -173,6 +173,50 @@ test('an instance falls quiet soon after a job, and runs the next one', () =>
     }
   }));
 
+test('the lease of locks ends soon after the last release, and not while one is held or awaited', () =>
+  simulateInstances(options, async (run) => {
+    const [locks, other] = [await Locks.open(await run.start()), await Locks.open(await run.start())];
+    for (const _ of range(2)) {
+      const held = await locks.acquire('report');
+      await (await locks.acquire('brief')).release();
+      expect(await other.tryAcquire('report')).toBeUndefined();
+      const awaited = begun(other.acquire('report'));
+      await run.sleep(8_000);
+      expect(held.signal.aborted).toBe(false);
+      await held.release();
+      await (await awaited).release();
+      await run.sleep(7_000);
+      const records = () =>
+        run.running.map(({ replicas }) => [...replicas.values()].at(-1)?.state.appliedIndex);
+      const before = records();
+      await run.sleep(5_000);
+      expect(records()).toEqual(before);
+    }
+  }));
+
+test('a further service opens while the loading of other groups delays every request', () => {
+  const list = defineStateMachine({ version: 1 }, () => ({
+    apply: () => null,
+    query: () => null,
+    snapshot: () => ({}),
+    restore: () => undefined,
+  }));
+  const stateMachines = { ...serviceStateMachines, list };
+  return simulateInstances({ ...options, engine: 'postgres', stateMachines }, async (run) => {
+    const group = await (await run.start()).openGroup('list', { stateMachine: 'list' });
+    for (const _ of range(100)) await group.propose(null);
+    const { data } = run.postgres;
+    const fetch = data.fetch.bind(data);
+    data.fetch = (wanted) => fetch(wanted, 1);
+    const next = await run.start();
+    await Locks.open(next);
+    await run.until(() => environmentOf(next).loadingNote?.() !== undefined);
+    const opening = begun(Kv.open(next));
+    next.spend(6_000);
+    await opening;
+  });
+});
+
 test.each([
   ['Kv', Kv.open],
   ['Locks', Locks.open],
@@ -182,7 +226,7 @@ test.each([
     for (const count of range(150)) await kv.put('key', count);
     const { data } = run.postgres;
     const fetch = data.fetch.bind(data);
-    data.fetch = (wanted) => fetch(wanted.slice(0, 1));
+    data.fetch = (wanted) => fetch(wanted, 1);
     const next = await run.start();
     await open(next);
     expect([...next.replicas.values()].map(({ hasJoined }) => hasJoined)).toEqual([true, true, true, true]);

@@ -30,7 +30,8 @@ export async function findRunningActors(cluster: Cluster, limits: CallOptions): 
       }
       await cluster.openGroup(group.name, { ...limits, stateMachine: passiveMachine });
     }
-    await observer.confirmLeader(limits, group.number);
+    const timeoutMs = limits.timeoutMs ?? environmentOf(cluster).loadTimeoutMsOf?.(group.name);
+    await observer.confirmLeader({ ...limits, ...(timeoutMs !== undefined && { timeoutMs }) }, group.number);
   }
   const totals = await actorTotalsOf(groups, observer, Math.min(surveyMs, limits.timeoutMs ?? surveyMs));
 

@@ -69,7 +69,7 @@ export class Call implements Disposable, Expiring {
   readonly #stopListening: (() => void) | undefined;
   #latestEnding: Ending | undefined;
 
-  /** @param cluster lets the error at the deadline say that this process reaches no member */
+  /** @param cluster lets the error at the deadline say that this process reaches no member, or is loading */
   constructor(clock: Clock, { timeoutMs, signal }: CallLimits, cluster?: Pick<GroupSource, 'stopped'>) {
     this.#clock = clock;
     this.#cluster = cluster;
@@ -120,7 +120,8 @@ export class Call implements Disposable, Expiring {
   /** Called at the deadline. */
   expire(): void {
     const error = this.#heldUpBy?.values().next().value ?? this.lateError();
-    const note = this.#cluster && environmentOf(this.#cluster).isolationNote?.();
+    const environment = this.#cluster && environmentOf(this.#cluster);
+    const note = environment?.isolationNote?.() ?? environment?.loadingNote?.();
     this.abort(
       note === undefined ? error : new CodedError(error.code, `${error.message}: ${note}`, error.details),
     );

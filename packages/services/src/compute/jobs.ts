@@ -2,8 +2,8 @@
 
 import type { ActorSource, CallOptions, ServiceActors } from '@quorate/consensus';
 import { cleanUp, environmentOf } from '@quorate/consensus/internal';
-import { CodedError, hasCode, inTime, type Timer } from '@quorate/core';
-import { copyOfOptions, whenAborted } from '@quorate/core/internal';
+import { CodedError, hasCode, inTime } from '@quorate/core';
+import { copyOfOptions } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
@@ -130,8 +130,6 @@ const allowed = {
  * the caller can wait for the cluster to report that the lease has ended.
  */
 const callerLease = { ttlMs: 60_000, graceMs: Number.POSITIVE_INFINITY };
-/** On a store, any lease costs five records a second, so it ends this long after the last call. */
-const idleLeaseMsMax = 5_000;
 
 /**
  * Runs tasks in worker threads on the nodes of the cluster, or on the app's event loop. Failed tasks are retried, and the tasks of a lost
@@ -164,7 +162,6 @@ export class Jobs implements AsyncDisposable {
   #isReleased = false;
   #lease: LeaseKeeper | undefined;
   #granting: Promise<LeaseKeeper> | undefined;
-  #leaseEnd: Timer | undefined;
   #lastJob = 0;
 
   /**
@@ -526,20 +523,14 @@ export class Jobs implements AsyncDisposable {
 
   #countCall(): Disposable {
     this.#calls += 1;
-    this.#leaseEnd?.cancel();
+    this.#lease?.noteUse(true);
     return {
       [Symbol.dispose]: () => {
-        if (--this.#calls === 0) this.#callsEnded.wake();
-        this.#endLeaseIfIdle();
+        if (--this.#calls > 0) return;
+        this.#callsEnded.wake();
+        this.#lease?.noteUse(false);
       },
     };
-  }
-
-  #endLeaseIfIdle(): void {
-    const [lease, { group }] = [this.#lease, this.#lifetime];
-    if (this.#calls > 0 || lease === undefined || lease.ended.aborted || group.environment.hasPeers) return;
-    // If the revocation fails, the lease expires.
-    this.#leaseEnd = group.clock.after(idleLeaseMsMax, () => void lease.revoke({}).catch(() => undefined));
   }
 
   #admit(task: URL, options: TaskOptions, names: readonly string[]): Work {
@@ -583,8 +574,7 @@ export class Jobs implements AsyncDisposable {
     using call = this.#lifetime.call({});
     this.#lease = await LeaseKeeper.grant(this.#lifetime.group, callerLease, call);
     if (this.#lifetime.isClosed) this.#lease.end(call.signal.reason);
-    whenAborted(this.#lease.ended, () => this.#leaseEnd?.cancel());
-    this.#endLeaseIfIdle();
+    this.#lease.noteUse(this.#calls > 0);
     return this.#lease;
   }
 }

@@ -25,6 +25,8 @@ const renewalsPerTtl = 4;
 const slowGrantsMax = 5;
 /** Lease time is counted in whole milliseconds. */
 const roundingMs = 2;
+/** On a store, any lease costs five records a second. */
+const unusedMsMax = 5_000;
 const noReads = { keys: [], ranges: [] };
 
 /** @throws CodedError ERR_OPTION_INVALID */
@@ -46,6 +48,7 @@ export class LeaseKeeper {
   #confirmedAtMs: number;
   #sentAtMs: number;
   #timer: Timer | undefined;
+  #unusedTimer: Timer | undefined;
   #revoking: Promise<void> | undefined;
 
   /** If the grant is abandoned, the lease holds nothing and simply expires. */
@@ -128,10 +131,22 @@ export class LeaseKeeper {
     });
   }
 
+  /** For a lease that its owner replaces when it needs one. On a store it is revoked once it has been unused for a while. */
+  noteUse(isUsed: boolean): void {
+    this.#unusedTimer?.cancel();
+    if (isUsed || this.#state === 'expired' || this.#group.environment.hasPeers) return;
+    // If the revocation fails, the lease expires.
+    this.#unusedTimer = this.#group.clock.after(
+      unusedMsMax,
+      () => void this.revoke({}).catch(() => undefined),
+    );
+  }
+
   /** Stops renewing. */
   end(reason: unknown): void {
     if (this.#state === 'expired') return;
     this.#state = 'expired';
+    this.#unusedTimer?.cancel();
     this.#timer?.cancel();
     this.#checkLater();
     this.#ending.abort(reason);

@@ -26,6 +26,8 @@ export class LockRequests {
   /** By name, until the cluster has confirmed them. */
   readonly #withdrawals: Map<string, Promise<void>>;
   readonly #shards: Shards | undefined;
+  /** The requests that the cluster may still have. Undefined if the lease stays without any. */
+  #unfinished: Set<number> | undefined;
   #lastNumber = 0;
   /** The highest number of a request that was sent again. */
   #repeatedThrough = 0;
@@ -43,6 +45,12 @@ export class LockRequests {
     this.keeper = keeper;
   }
 
+  /** See `LeaseKeeper.noteUse`. To be called before the first request. */
+  endLeaseWhenUnused(): void {
+    this.#unfinished = new Set();
+    this.keeper.noteUse(false);
+  }
+
   /** Undefined only if the wish does not wait. @param endsCall whether to dispose of the call, which saves its maker a promise */
   async acquire(wish: LockWish, call: Call, endsCall = false): Promise<Lock | undefined> {
     const { keeper } = this;
@@ -56,9 +64,11 @@ export class LockRequests {
       const granted = call.beginStep<number>();
       number = ++this.#lastNumber;
       this.#grants.expect(number);
+      if (this.#unfinished?.add(number).size === 1) keeper.noteUse(true);
       // The release that follows a failed call undoes a lock, whichever comes first. It cannot close a barrier again.
       this.#enqueue(number, wish, call, granted, wish.mode === 'barrier' ? call.signal : ended);
       const token = await granted.promise;
+      if (token === 0 || token === rejectionLost) this.#finished(number);
       if (token === 0) return undefined;
       if (token === rejectionLost) return await this.acquire(wish, call);
       noteGranted(this.#group, token);
@@ -80,11 +90,19 @@ export class LockRequests {
   }
 
   /** Tries until it is done, or the cluster has ended the lease, which does the same. */
-  release(number: number, done: () => void): void {
+  release(number: number, released: () => void): void {
     const { revoking } = this.keeper;
+    const done = (): void => {
+      this.#finished(number);
+      released();
+    };
     // One command then ends all requests.
     if (revoking === undefined) this.#sendRelease(number, done);
     else void revoking.then(() => this.#sendRelease(number, done));
+  }
+
+  #finished(number: number): void {
+    if (this.#unfinished?.delete(number) === true && this.#unfinished.size === 0) this.keeper.noteUse(false);
   }
 
   #sendRelease(number: number, done: () => void): void {

@@ -2,7 +2,6 @@
 import {
   type Change,
   type Facts,
-  fetchedBytes,
   type Item,
   type Operation,
   presenceMs,
@@ -136,11 +135,11 @@ export class PostgresData {
   }
 
   /** See the statement `fetch`. */
-  fetch(wanted: readonly (readonly [key: string, revision: number])[]): string[][] {
+  fetch(wanted: readonly (readonly [key: string, revision: number])[], pageBytes: number): string[][] {
     let bytes = 0;
     return wanted.flatMap(([key, revision], at) => {
       const stored = this.keys.get(key);
-      if (stored?.revision !== revision || bytes >= fetchedBytes) return [];
+      if (stored?.revision !== revision || bytes >= pageBytes) return [];
       bytes += stored.value.byteLength;
       return [[String(at + 1), Buffer.from(stored.value).toString('base64')]];
     });

@@ -128,9 +128,10 @@ export class SimulatedPostgres {
     return [null, written, data.read(caller, parsed(4))];
   }
 
-  #fetch([, wanted, seen]: readonly unknown[]): string[][] {
+  #fetch([, wanted, seen, pageBytes]: readonly unknown[]): string[][] {
     const caller = { seen: JSON.parse(String(seen)), change: null, hasWrites: false };
-    return this.data.admit(this.#server, caller) === null ? this.data.fetch(JSON.parse(String(wanted))) : [];
+    if (this.data.admit(this.#server, caller) !== null) return [];
+    return this.data.fetch(JSON.parse(String(wanted)), Number(pageBytes));
   }
 
   get #server() {

@@ -146,8 +146,10 @@ export function testStore(
       const changed = await write('c', Uint8Array.of(2));
       const current = await write('c', Uint8Array.of(3));
       expect(await store.fetch?.([...small, changed, current])).toEqual([Buffer.of(1), Buffer.of(0, 255)]);
-      const large = await write('large', new Uint8Array(1_200_000));
-      expect((await store.fetch?.(Array(6).fill(large)))?.length).toBe(4);
+      const large = await write('large', new Uint8Array(300_000));
+      expect((await store.fetch?.(Array(20).fill(large)))?.length).toSatisfy(
+        (count: number) => count >= 2 && count <= 4,
+      );
     },
   );
 

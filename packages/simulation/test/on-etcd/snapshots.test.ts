@@ -65,7 +65,9 @@ test('a state that has shrunk gets small snapshots without further writes', () =
     await instance.group.propose(150_000);
     await run.sleep(25_000);
     expect(sizes()).toEqual([true]);
-    await instance.group.propose(10);
+    const script = await run.start();
+    await script.group.propose(10);
+    await script.stop();
     await run.sleep(25_000);
     expect([sizes(), run.etcd.data.under(keys.chunks).length]).toEqual([[false, false], 2]);
     expect(await (await run.start()).group.query(null)).toBe(10);

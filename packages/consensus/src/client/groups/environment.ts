@@ -32,8 +32,10 @@ export interface Environment extends Capabilities {
    * `openGroup`, it waits for a leader only the first time. The default timeout is that for loading a module.
    */
   untilLoaded?(name: string, options: CallOptions): Promise<void>;
-  /** On a store, the default timeout for opening a group whose data this process may still have to load. */
+  /** On a store, the default timeout for opening a group, if its data or that of others may still have to be loaded. */
   loadTimeoutMsOf?(name: string): number | undefined;
+  /** How far the loading from a store has come, while that delays all calls. */
+  loadingNote?(): string | undefined;
   /** Whether members start and fail independently, so that a silent one may still run. Only then is the rest set. */
   readonly hasRemoteMembers: boolean;
   /** The members that run in this process, or in the owner of its shared directory. A client has none. */

@@ -99,6 +99,7 @@ export interface NamedGroupsParts {
   readonly isSelfContained?: () => boolean;
   /** See `Host.loadTimeoutMs`. */
   readonly loadTimeoutMs?: () => number | undefined;
+  readonly isLoading?: () => boolean;
   readonly clock: Clock;
   /** Default: the built-in names and URLs. */
   readonly algorithms?: () => AlgorithmRules;
@@ -186,8 +187,8 @@ export class NamedGroups {
   /** @internal See `Environment.loadTimeoutMsOf`. */
   loadTimeoutMsOf(name: string): number | undefined {
     const timeoutMs = this.#parts.loadTimeoutMs?.();
-    if (timeoutMs === undefined || this.#opened.has(this.numberOf(name) ?? 0)) return undefined;
-    return Math.max(timeoutMs, timeoutMsOf({}));
+    const isLoaded = this.#opened.has(this.numberOf(name) ?? 0) && this.#parts.isLoading?.() !== true;
+    return timeoutMs === undefined || isLoaded ? undefined : Math.max(timeoutMs, timeoutMsOf({}));
   }
 
   /** @internal See `Environment.untilLoaded`. */

@@ -78,6 +78,7 @@ export class App {
       memberModules: () => this.#network?.reports,
       isSelfContained: () => host().isSelfContained === true,
       loadTimeoutMs: () => host().loadTimeoutMs,
+      isLoading: () => host().loadingNote !== undefined,
       algorithms: () => ({ protocols, isNetworked: host().tuning.isNetworked === true }),
       nodes: () => host().nodes,
       recorded: (group) => {
@@ -114,6 +115,7 @@ export class App {
       queryActors: (...given) => this.connection.named.queryActors(...given),
       openedVersionOf: (name) => this.connection.named.openedVersionOf(name),
       loadTimeoutMsOf: (name) => this.connection.named.loadTimeoutMsOf(name),
+      loadingNote: () => host().loadingNote,
       ...(platformOf(clock).loadsHandlersAhead && {
         untilLoaded: (name, options) => this.connection.named.untilLoaded(name, options),
       }),

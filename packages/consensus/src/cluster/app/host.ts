@@ -81,6 +81,8 @@ export interface Host extends HostView, HostCalls {
   readonly isSelfContained?: boolean;
   /** Set if the data of a named group is loaded only after the start. It limits how long that may take. */
   readonly loadTimeoutMs?: number;
+  /** See `Environment.loadingNote`. */
+  readonly loadingNote?: string | undefined;
   /** For the nodes of a shared directory, which upgrade nothing before the first call. */
   noteGuests?(guests: GuestVersions): void;
   /** Called when a replica has failed. */

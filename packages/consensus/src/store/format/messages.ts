@@ -30,6 +30,9 @@ export const outageActorName = 'store-outage';
 /** Why the node cannot commit at the moment, as the rest of a sentence that begins with its name; null if it can. */
 export type OutageNotice = string | null;
 
+/** How the notice begins while the node loads groups. */
+export const loadingNotice = 'is loading ';
+
 /** One running instance of an app on a store, as `Cluster.instances` lists it. */
 export interface InstanceStatus {
   /** Differs at each start. */

@@ -2,7 +2,7 @@
 import type { NodeMetrics, NodeRoles } from '../../format/node-message.ts';
 import { noMachine } from '../../replication/state/no-machine.ts';
 import type { ReplicatedState } from '../../replication/state/replicated-state.ts';
-import type { InstanceStatus } from '../format/messages.ts';
+import { type InstanceStatus, loadingNotice } from '../format/messages.ts';
 import type { GroupSlot } from './group-slot.ts';
 import type { LivingInstance } from './instances.ts';
 import type { WatchedStore } from './watched-store.ts';
@@ -32,7 +32,7 @@ export function metricsOf(slots: readonly GroupSlot[], store: WatchedStore, coun
 /** As the rest of a sentence that begins with the node's name. */
 export function describeLoading(slots: readonly GroupSlot[]): string | undefined {
   const [first, ...others] = slots.flatMap(({ loading }) => loading ?? []);
-  return first && `is loading ${first}${others.length === 0 ? '' : ` and ${others.length} more`}`;
+  return first && `${loadingNotice}${first}${others.length === 0 ? '' : ` and ${others.length} more`}`;
 }
 
 /** The node is its own quorum in each group whose log it follows. */

@@ -88,6 +88,7 @@ export class SnapshotSaver {
   #trial: { readonly version: number; readonly fromMs: number; bytes: number } | undefined;
   /** The record after which the size of the state was last known, and when it may be measured again. */
   #weighed: { readonly count: number; readonly againAtMs: number };
+  #reachedAtMs = 0;
   #toldFailure: unknown;
   /** Set while a claim waits for the end of a record. */
   #atNextRecord: (() => void) | undefined;
@@ -104,6 +105,7 @@ export class SnapshotSaver {
     if (place.count > this.#countUnsaved().afterCount) this.#unsaved.bytes += weightBytes;
     else this.#parts.state.unsavedMs = 0;
     if (this.#trial !== undefined) this.#trial.bytes += weightBytes;
+    this.#reachedAtMs = this.#parts.clock.nowMs();
     this.#atNextRecord?.();
   }
 
@@ -227,12 +229,14 @@ export class SnapshotSaver {
 
   /** Deletions are small records, so they would never make a snapshot due. Freed pages stay in a snapshot. */
   #mayHaveShrunk(nowMs: number): boolean {
-    const { state, log, feed, everyBytes } = this.#parts;
+    const { state, log, feed, everyBytes, standInMs } = this.#parts;
     const { newest } = log.saved;
     if (newest === undefined || newest.sizeBytes < everyBytes || state.anyPages !== undefined) return false;
     const hasChanged = feed.reached.place.count > Math.max(this.#weighed.count, newest.place.count);
     const isTime = nowMs >= Math.max(this.#weighed.againAtMs, this.#notBeforeMs) && !this.#isFinishing;
-    return hasChanged && isTime && feed.reached.isOwn && !state.trials.failure && this.#work === undefined;
+    // The writer may have been a script that has ended.
+    const isOwnTurn = feed.reached.isOwn || nowMs - this.#reachedAtMs >= standInMs;
+    return hasChanged && isTime && isOwnTurn && !state.trials.failure && this.#work === undefined;
   }
 
   async #weigh(): Promise<void> {

@@ -7,7 +7,12 @@ import { localNodeName, notOnEtcd, operatedByEtcd } from '../../../format/on-etc
 import { platformOf } from '../../../platform/platform.ts';
 import { lastingMemory } from '../../../platform/stores/lasting-value.ts';
 import { placeOf, type StoreOptions } from '../../../platform/stores/store-options.ts';
-import type { EngineArgument, EngineMessage, InstanceStatus } from '../../../store/format/messages.ts';
+import {
+  type EngineArgument,
+  type EngineMessage,
+  type InstanceStatus,
+  loadingNotice,
+} from '../../../store/format/messages.ts';
 import type { App } from '../../app/app.ts';
 import type { Change, Host } from '../../app/host.ts';
 import { ServiceMemories } from '../../app/service-memories.ts';
@@ -62,6 +67,11 @@ export class StoreHost extends ThreadHost implements Host {
 
   get loadTimeoutMs(): number {
     return this.parts.options.startTimeoutMs;
+  }
+
+  get loadingNote(): string | undefined {
+    const outage = this.nodes.outageOf();
+    return outage?.startsWith(loadingNotice) === true ? `${localNodeName} ${outage}` : undefined;
   }
 
   get faults(): never {

@@ -25,6 +25,8 @@ export interface Exchange {
 /** A new connection looks the host's name up again, and so leaves a primary that was replaced but still runs. */
 const renewEveryMs = 60_000;
 const renewAgainMs = 10_000;
+/** All other requests wait behind a page of plain rows, so its size follows the speed of the link. */
+const page = { bytesMin: 2 ** 18, bytesMax: 2 ** 22, quickMs: 200, slowMs: 600 };
 /** `pg_restore` creates the functions first, and the tables a moment later. */
 const incompleteMsMax = 3_000;
 
@@ -40,6 +42,7 @@ export class Database {
   #renewalTimer: Timer | undefined;
   #hasWarnedOfRenewal = false;
   #isPrepared = false;
+  #pageBytes = 2 ** 20;
   #incompleteSinceMs: number | undefined;
   #snapshot: 'wanted' | 'held' | undefined;
   #end: CodedError | undefined;
@@ -87,9 +90,15 @@ export class Database {
   /** See `Store.fetch`. It follows an exchange, and precedes the next. @throws CodedError the errors of `Store` */
   async fetch(writes: readonly Written[]): Promise<readonly Uint8Array[]> {
     const wanted = JSON.stringify(writes.map(({ key, revision }) => [key, revision]));
-    const values = [this.#parts.options.prefix, wanted, JSON.stringify(this.#seen.get())];
+    const { options, clock } = this.#parts;
+    const values = [options.prefix, wanted, JSON.stringify(this.#seen.get()), this.#pageBytes];
+    const beganAtMs = clock.nowMs();
     try {
       const rows = (await this.#connection?.select(this.#statements.fetch, values)) ?? [];
+      const tookMs = clock.nowMs() - beganAtMs;
+      const isFull = rows.reduce((bytes, [, value]) => bytes + (value?.length ?? 0), 0) >= this.#pageBytes;
+      const factor = tookMs > page.slowMs ? 1 / 2 : isFull && tookMs < page.quickMs ? 2 : 1;
+      this.#pageBytes = Math.min(page.bytesMax, Math.max(page.bytesMin, factor * this.#pageBytes));
       // After a missing value the rows are ahead of their places.
       const leading = rows.filter(([number], at) => Number(number) === at + 1);
       return leading.map(([, value]) => Buffer.from(value ?? '', 'base64'));

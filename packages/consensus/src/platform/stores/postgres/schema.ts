@@ -10,9 +10,6 @@ import { presenceMs } from '../store.ts';
 /** A watch that is further behind has to read the keys instead. */
 export const commitsKept = 8_192;
 
-/** The size of a page of plain rows. */
-export const fetchedBytes = 4 * 2 ** 20;
-
 export const tableNames = ['keys', 'commits', 'prefixes'] as const;
 export const routineNames = ['admit_1', 'write_1', 'read_1', 'exchange_1'] as const;
 
@@ -252,7 +249,7 @@ const fetch = `SELECT number, encode(value, 'base64') FROM (
   SELECT number, value, sum(octet_length(value)) OVER (ORDER BY number) - octet_length(value) AS bytes_before
   FROM jsonb_array_elements($2) WITH ORDINALITY wanted (write, number),
     LATERAL (SELECT k.value FROM ${s}.keys k WHERE k.key = write->>0 AND k.revision = (write->>1)::bigint LIMIT 1) k
-) page WHERE bytes_before < ${fetchedBytes} AND (SELECT ${s}.admit_1($1, $3, NULL, false)) IS NULL ORDER BY number`;
+) page WHERE bytes_before < $4::bigint AND (SELECT ${s}.admit_1($1, $3, NULL, false)) IS NULL ORDER BY number`;
 
 /** Any number of instances may run it at once. */
 const installation = `BEGIN ISOLATION LEVEL READ COMMITTED;
