@@ -223,7 +223,7 @@ test.each([
 ])('%s.open waits for the data of the shards', (_, open) =>
   simulateInstances({ ...options, engine: 'postgres' }, async (run) => {
     const kv = await Kv.open(await run.start(), { shards: 2 });
-    for (const count of range(150)) await kv.put('key', count);
+    for (const count of range(450)) await kv.put('key', count);
     const { data } = run.postgres;
     const fetch = data.fetch.bind(data);
     data.fetch = (wanted) => fetch(wanted, 1);

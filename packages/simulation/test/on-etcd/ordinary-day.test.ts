@@ -109,17 +109,17 @@ describe.each(['etcd', 'postgres'] as const)('on %s', (engine) => {
 
   test('an instance gives up verifying its snapshots rather than fall behind a busy one', () =>
     simulateInstances(options, async (run) => {
-      const stateMachines = { counter: counterIn(() => run, 30) };
-      const busy = await open(await run.start({ stateMachines, tuning: { snapshotEveryBytes: 2 ** 30 } }));
-      const other = await run.start({ stateMachines });
+      const busy = await open(await run.start({ stateMachines: { counter: counterIn(() => run, 0) } }));
+      const other = await run.start({ stateMachines: { counter: counterIn(() => run, 30) } });
       const group = await open(other);
       const trials = [...other.replicas.values()].at(-1)?.state.trials;
       // The writer of the last record begins the comparison.
       while (trials?.isComparing === false) await group.propose(null, patient);
-      for (let made = 0; made < 150; made++) await busy.propose(null, patient);
+      // The other instance can keep this pace unless it applies each command twice.
+      for (let made = 0; made < 250; made++) await Promise.all([busy.propose(null), run.sleep(40)]);
       const beganAtMs = run.time.nowMs;
       await group.propose(null, patient);
-      expect(run.time.nowMs - beganAtMs).toBeLessThan(1_000);
+      expect(run.time.nowMs - beganAtMs).toBeLessThan(2_000);
       expect(trials?.isTrusted).toBe(false);
     }));
 });
