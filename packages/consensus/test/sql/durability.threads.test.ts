@@ -2,7 +2,7 @@
 /** A database in real processes and on real file systems. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, rmSync, watch, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { Cluster, inspectDirectory } from '@quorate/consensus';
 import { Database } from '@quorate/consensus/sql';
 import { expect, onTestFinished, test } from 'vitest';
@@ -81,7 +81,10 @@ test('kill -9 during merges, of one member or all, loses nothing', long, async (
   const writing = await startWriting(site);
   for (const victims of ['a', 'bca', 'c']) {
     await writing.progress();
-    const merges = watch(`${site.folder}/${victims[0]}/${victims[0]}/state/4096`);
+    const folder = `${site.folder}/${victims[0]}/${victims[0]}/state/4096`;
+    // A follower may be behind, and creates the folder only with its first snapshot.
+    while (!existsSync(folder)) await writing.progress();
+    const merges = watch(folder);
     await once(merges, 'change').finally(() => merges.close());
     await Promise.all([...victims].map((name) => kill(members.get(name))));
     for (const name of victims) members.set(name, startMember(site, name));
