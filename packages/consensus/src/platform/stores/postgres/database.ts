@@ -200,7 +200,7 @@ export class Database {
       );
   }
 
-  /** Missing tables are never created again, because that would mix new data into a restore that is under way. */
+  /** Missing tables are never created again, because that would mix new data into a restore that is in progress. */
   #requireComplete({ isInstalled, missing }: Inspection): void {
     const { clock, options } = this.#parts;
     if (!isInstalled || missing.length === 0) return;
