@@ -165,3 +165,10 @@ test('mistakes are named', async () => {
     'virtualMsMax',
   );
 });
+
+test('a simulation without the state machines of the services says how to add them', async () => {
+  const run = simulateCluster({ seed: 1, faults: false, stateMachines: { signup } }, (cluster) =>
+    Jobs.open(cluster, { threads: false }),
+  );
+  await expect(run).rejects.toThrow('add ...serviceStateMachines from quorate/services to stateMachines');
+});

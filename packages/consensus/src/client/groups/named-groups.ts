@@ -14,6 +14,7 @@ import {
 } from '@quorate/core';
 import { callerVersionOf, logsEffects, versionChangeOfActors } from '../../format/effects-version.ts';
 import type { NextEpoch } from '../../format/epoch.ts';
+import { servicesKey } from '../../format/formats.ts';
 import type { NamedGroup, WantedGroup } from '../../format/group-catalog.ts';
 import type { MemberStatus } from '../../format/message.ts';
 import { missingMachineAdvice } from '../../format/names.ts';
@@ -439,9 +440,12 @@ export class NamedGroups {
       if (own !== undefined || this.#parts.memberModules?.()?.isClient === true) return { key, own };
     }
     const keys = machines.keys().join(', ') || 'there is none';
-    const remedy = isName(key)
-      ? `. Add ${key} to stateMachines in Cluster.start, with the URL of its module`
-      : '';
+    // The services name their module by its URL, which only a simulation cannot load.
+    const advice =
+      key === servicesKey
+        ? 'In a simulation, add ...serviceStateMachines from quorate/services to stateMachines'
+        : `Add it to stateMachines in Cluster.start, with the URL of its module`;
+    const remedy = isName(key) ? `. ${advice}` : '';
     throw optionInvalid(
       'stateMachine',
       stateMachine,
