@@ -1,7 +1,25 @@
 /** The code of docs/guides/core-actors.md that is not part of the crawler. */
-import { type ActorRef, calls, defineActor, methods, type RefOf } from 'quorate/core';
+import { type ActorRef, CodedError, calls, defineActor, methods, type RefOf } from 'quorate/core';
 import { simulateActors } from 'quorate/simulation';
 import { expect, test } from 'vitest';
+import { serveSite } from '../crawler/site.ts';
+
+test('a page that hangs becomes an expected failure', async () => {
+  async function download(url: string, timeoutMs: number): Promise<string> {
+    try {
+      const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });
+      return await response.text();
+    } catch (error) {
+      const reason = (error as Error).name; // 'TimeoutError' if the page hangs
+      throw new CodedError('ERR_NOT_FOUND', `${url} cannot be fetched`, { reason });
+    }
+  }
+
+  using site = await serveSite();
+  expect(await download(site.home, 60_000)).toContain('href="/2"');
+  const hanging = download(new URL('/13', site.home).href, 200);
+  await expect(hanging).rejects.toMatchObject({ code: 'ERR_NOT_FOUND', details: { reason: 'TimeoutError' } });
+});
 
 test('a parent starts and stops children, and its stop ends the others', async () => {
   const stopped: string[] = [];

@@ -164,7 +164,7 @@ test('a timeout names the member that hangs, and a restart of its node frees the
     await sleep(60_000);
     const error = await hang(3);
     expect(error).toMatchObject(naming('ERR_OVERLOADED', 'b', 63_000));
-    const { node, ageMs } = error.details;
+    const { node, ageMs } = error.details as { node: string; ageMs: number };
     if (ageMs > 60_000) await system.restart(node);
     expect(await pool.ask({ id: 4 })).toBe('b');
   }));
