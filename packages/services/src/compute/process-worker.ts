@@ -3,7 +3,7 @@ import type { ActorSource } from '@quorate/consensus';
 import { environmentOf, type OwnProcess } from '@quorate/consensus/internal';
 import { inTime, silentLog } from '@quorate/core';
 import { handBackMsMax, OwnWorkers } from './draining.ts';
-import { appTasks, type Replacements } from './event-loop/app-tasks.ts';
+import { appTasks, asCompiled, type Replacements } from './event-loop/app-tasks.ts';
 import { EventLoopRunner } from './event-loop/event-loop-runner.ts';
 import { ThreadPool } from './thread-pool.ts';
 import { WorkerLoop } from './worker-loop.ts';
@@ -24,7 +24,7 @@ export interface WorkPlan {
   readonly replacements: Replacements;
 }
 
-/** Called when workers have been started for `added`. A thread loads the file of a task, even if `modules` replaces it. */
+/** Called when workers have been started for `added`. The option `modules` applies only to its own worker. */
 export function warnOfBypassedModules(cluster: ActorSource, added: WorkPlan): void {
   const { process, warn } = environmentOf(cluster);
   const plans = Array.from(running.get(cluster.stopped) ?? [], ({ plan }) => plan);
@@ -32,13 +32,14 @@ export function warnOfBypassedModules(cluster: ActorSource, added: WorkPlan): vo
     plans.push({ queues: null, threads: true, replacements: [] });
   if (plans.some((plan) => bypasses(plan, added) || bypasses(added, plan)))
     warn(
-      'the option modules of Jobs.open does not apply to all jobs, because this process also has workers in threads for the ' +
-        'same queues. Pass threads: false to every Jobs.open, or give each its own queues with the option work',
+      'the option modules of Jobs.open does not apply to all jobs, because this process also has workers without it for the ' +
+        'same queues. Pass threads: false and modules to every Jobs.open, or give each its own queues with the option work',
     );
 }
 
-function bypasses({ threads, queues }: WorkPlan, other: WorkPlan): boolean {
-  if (!threads || other.replacements.length === 0) return false;
+function bypasses({ replacements, queues }: WorkPlan, other: WorkPlan): boolean {
+  const replaced = new Set(replacements.map(([url]) => asCompiled(url.href)));
+  if (other.replacements.every(([url]) => replaced.has(asCompiled(url.href)))) return false;
   return (queues ?? other.queues)?.some((queue) => other.queues?.includes(queue) ?? true) ?? true;
 }
 

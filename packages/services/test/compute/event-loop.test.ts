@@ -114,8 +114,9 @@ test.each<[JobsOptions, JobsOptions, number]>([
   [{ ...replacing, work: ['a', 'b'] }, { work: ['b'] }, 1],
   [{ ...replacing, work: ['a'] }, { work: ['b'] }, 0],
   [replacing, { work: [] }, 0],
+  [{ threads: false }, replacing, 1],
   [replacing, replacing, 0],
-])('only threads that would bypass modules cause a warning, case %#', (first, second, count) =>
+])('only workers that would bypass modules cause a warning, case %#', (first, second, count) =>
   inWorld(async ({ cluster, warnings }) => {
     await Jobs.open(cluster, first);
     await Jobs.open(cluster, second);

@@ -62,6 +62,6 @@ export function appTasks(cluster: ActorSource, replacements: Replacements, root?
 }
 
 /** Either spelling of a URL finds the same file, so either has to find its replacement. */
-function asCompiled(module: string): string {
+export function asCompiled(module: string): string {
   return module.replace(/\.([cm]?)tsx?$/, '.$1js');
 }
