@@ -118,3 +118,20 @@ test('a snapshot of the queues records which jobs of an outbox they have receive
   copy.apply(relay('second', 2), entry);
   expect(copy.query(['jobs', null, null, 0, 9])).toMatchObject({ jobs: [{ id: 'first' }, { id: 'second' }] });
 });
+
+test('a delay in place of a time causes a warning', () => {
+  const { warnings, wake, call } = start(
+    defineDurableActor({
+      version: 1,
+      state: null,
+      timers: { ring() {} },
+      methods: { set: ({ setTimer }, atMs: number) => setTimer('ring', atMs) },
+    }),
+  );
+  const nowMs = Date.UTC(2027, 0);
+  wake(nowMs);
+  call('a', 'set', nowMs - 60_000);
+  expect(warnings).toEqual([]);
+  call('a', 'set', 60_000);
+  expect(warnings).toEqual([expect.stringContaining('for a delay, pass nowMs + 60000')]);
+});

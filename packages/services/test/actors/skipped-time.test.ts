@@ -172,3 +172,22 @@ test('a simulation without the state machines of the services says how to add th
   );
   await expect(run).rejects.toThrow('add ...serviceStateMachines from quorate/services to stateMachines');
 });
+
+test.each([
+  [86_400_000, 1],
+  [0, 0],
+])('a timer for the time %i causes %i warnings', async (atMs, count) => {
+  const alarm = defineDurableActor({
+    state: { rings: 0 },
+    methods: { set: ({ setTimer }) => setTimer('ring', atMs) },
+    timers: { ring: ({ state }) => void state.rings++ },
+  });
+  const stateMachines = { ...serviceStateMachines, alarm };
+  const warnings = await simulate({ stateMachines }, async (cluster) => {
+    const alarms = await DurableActors.open(cluster, 'alarm', alarm, patient);
+    await alarms.at('ada', patient).set();
+    await cluster.sleep(5_000);
+    expect(await alarms.get('ada')).toEqual({ rings: 1 });
+  });
+  expect(warnings).toEqual(Array(count).fill(expect.stringContaining('for a delay, pass nowMs + 86400000')));
+});

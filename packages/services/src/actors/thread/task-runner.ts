@@ -254,6 +254,7 @@ export class TaskRunner implements TurnHost {
         turn.state = this.#converted(running);
       const outcome = this.#runHandler(turn, handler, args);
       if (outcome.losesDictionary) this.#warn('dictionary', describeLostDictionary(id));
+      if (outcome.timerWarning !== undefined) this.#warn('timer time', outcome.timerWarning);
       return outcome;
     } finally {
       turn.end();
