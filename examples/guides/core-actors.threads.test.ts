@@ -4,19 +4,23 @@ import { simulateActors } from 'quorate/simulation';
 import { expect, test } from 'vitest';
 import { serveSite } from '../crawler/site.ts';
 
-test('a page that hangs becomes an expected failure', async () => {
+test('a page that is dead or hangs becomes an expected failure', async () => {
   async function download(url: string, timeoutMs: number): Promise<string> {
+    let reason: string;
     try {
       const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });
-      return await response.text();
+      if (response.ok) return await response.text();
+      reason = `status ${response.status}`;
     } catch (error) {
-      const reason = (error as Error).name; // 'TimeoutError' if the page hangs
-      throw new CodedError('ERR_NOT_FOUND', `${url} cannot be fetched`, { reason });
+      reason = (error as Error).name; // 'TimeoutError' if the page hangs
     }
+    throw new CodedError('ERR_NOT_FOUND', `${url} cannot be fetched`, { reason });
   }
 
   using site = await serveSite();
   expect(await download(site.home, 60_000)).toContain('href="/2"');
+  const dead = download(`${site.home}/gone`, 60_000);
+  await expect(dead).rejects.toMatchObject({ code: 'ERR_NOT_FOUND', details: { reason: 'status 404' } });
   const hanging = download(new URL('/13', site.home).href, 200);
   await expect(hanging).rejects.toMatchObject({ code: 'ERR_NOT_FOUND', details: { reason: 'TimeoutError' } });
 });

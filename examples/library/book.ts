@@ -3,7 +3,7 @@ import { collection, defineDurableActor, type Reply } from 'quorate/services';
 import type account from './account.ts';
 
 export const remindUrl = new URL('./remind.js', import.meta.url);
-const patient = { retries: 20, backoff: { delayMs: 1_000, delayMsMax: 600_000 } };
+const patient = { retries: 20, backoff: { delayMs: 1_000, delayMsMax: 600_000 }, attemptTimeoutMs: 60_000 };
 
 export default defineDurableActor({
   state: { reader: '', loan: 0, notice: '' },

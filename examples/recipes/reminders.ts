@@ -31,7 +31,7 @@ export default defineDurableActor({
     remind(user) {
       let count = 0;
       for (const [key, text] of user.collections.due.range(undefined, [user.nowMs + 1])) {
-        user.enqueue('notify', { to: user.id, text });
+        user.enqueue('notify', { to: user.id, text }, { retries: 100, attemptTimeoutMs: 60_000 });
         user.collections.due.delete(key);
         if (++count === 100) break;
       }
