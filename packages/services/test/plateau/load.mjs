@@ -102,7 +102,10 @@ export async function openLoad(
   }
 
   async function waitInJob(input) {
-    const id = await waitingJobs.enqueue(waitingTask, input, { ...patient, queue: 'waiting' });
+    // Without `keepMs`, these small jobs would slowly replace the large ones with which `fill` has filled the history,
+    // and the heap would grow until it held about 115,000 of them.
+    const options = { ...patient, queue: 'waiting', keepMs: 60_000 };
+    const id = await waitingJobs.enqueue(waitingTask, input, options);
     assert.equal(await waitingJobs.wait(id, patient), input);
   }
 
