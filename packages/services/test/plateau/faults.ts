@@ -103,9 +103,12 @@ async function injectFaults(
   const singleFaults = [
     (name: string) => inject(`Killing ${name}.`, () => crash([name])),
     (name: string) => inject(`Pausing ${name} for 4 s.`, () => pause(name)),
+    // The first client of a process imports the module of the services, which it then cannot open.
     (name: string) =>
-      inject(`Using up the descriptors of ${name} for 2 s.`, () =>
-        ask(deployment.app(name), 'starve', 2_000),
+      inject(
+        `Using up the descriptors of ${name} for 2 s.`,
+        () => ask(deployment.app(name), 'starve', 2_000),
+        'ERR_DISK_FAILED',
       ),
   ];
   const { names } = deployment;
