@@ -2,15 +2,7 @@
  * The app's state machine, which may be wrong in any way: it is checked when it is created, its digest is made something
  * that can be hashed, and what it throws is reported with the method and the place.
  */
-import {
-  type Clock,
-  CodedError,
-  encodableText,
-  errorToData,
-  InvariantError,
-  messageOf,
-  placeOf,
-} from '@quorate/core';
+import { type Clock, CodedError, encodableText, InvariantError, messageOf, placeOf } from '@quorate/core';
 import { codeFoldersOf, placeUrlOf } from '@quorate/core/internal';
 import type { Digest, StateMachine, StateMachineDefinition } from '../state-machine.ts';
 import type { AppCode } from './app-code.ts';
@@ -150,12 +142,6 @@ function isOwnLine(line: string): boolean {
   return place !== undefined && ownFolders.some((folder) => placeUrlOf(place).startsWith(folder));
 }
 
-/** An error with the app's own code is a deliberate answer. The codes of Node and of Quorate begin with `ERR_`. */
-function hasAppCode(error: unknown): boolean {
-  const { code } = errorToData(error).details;
-  return typeof code === 'string' && !code.startsWith('ERR_');
-}
-
 /**
  * Writes to the log where the state machine throws, with the stack. Each place is written once, for an error may be an
  * ordinary answer to a command, and the caller gets the message each time.
@@ -175,15 +161,15 @@ export function tellingOfThrows(
     looksLeft -= 1;
     const place = placeOf(error);
     if (place === undefined || places.has(place)) return;
-    const [isAnswer, isOfActors] = [method === 'apply' || method === 'query', state?.appCode?.isOfActors];
-    if (isAnswer && isOfActors !== true && hasAppCode(error)) return;
     places.add(place);
     const lines = String((error as Error).stack)
       .slice(0, stackLengthMax)
       .split('\n');
     const stack = lines.filter((line) => !isOwnLine(line)).join('\n');
-    const told = isAnswer ? ', and the caller received the error' : '';
+    const told = method === 'apply' || method === 'query' ? ', and the caller received the error' : '';
     // The stack of a handler begins with its name and its actor.
-    tell(isOfActors === true ? stack : `${method}() of the state machine threw${told}: ${stack}`);
+    tell(
+      state?.appCode?.isOfActors === true ? stack : `${method}() of the state machine threw${told}: ${stack}`,
+    );
   };
 }

@@ -237,15 +237,3 @@ test('the log is told each place once, with its line, and at most a hundred look
   tell('apply', late);
   expect(lines).toHaveLength(2);
 });
-
-test.each([
-  ['apply', 'NO_FUNDS', 0],
-  ['query', 'NO_SUCH_ACCOUNT', 0],
-  ['apply', 'ERR_INVALID_ARG_TYPE', 1],
-  ['wake', 'NO_FUNDS', 1],
-] as const)('an error of %s with the code %s causes %i warnings', (method, code, count) => {
-  const lines: string[] = [];
-  const tell = tellingOfThrows({ nowMs: () => 0 }, (line) => lines.push(line));
-  tell(method, Object.assign(new Error('refused'), { code }));
-  expect(lines).toHaveLength(count);
-});
