@@ -108,7 +108,7 @@ async function injectFaults(
       inject(
         `Using up the descriptors of ${name} for 2 s.`,
         () => ask(deployment.app(name), 'starve', 2_000),
-        'ERR_DISK_FAILED',
+        'ERR_DISK_FAILED in open',
       ),
   ];
   const { names } = deployment;

@@ -26,6 +26,12 @@ export const namesJob = (round) => round % 4 === 1;
 const fillTurns = 110;
 const all = (length, call) => Promise.all(Array.from({ length }, (_, at) => call(at)));
 
+/** Lets a fault allow a disk error for the `open` of a new client, without allowing it for every call. */
+function markAsOpen(error) {
+  if (error.code !== 'ERR_DISK_FAILED') throw error;
+  throw Object.assign(new Error(error.message), { code: 'ERR_DISK_FAILED in open' });
+}
+
 /** Runs three nodes and the load in this process. */
 export async function startLoad(directory, isLeaking) {
   const cluster = await Cluster.start({
@@ -61,6 +67,7 @@ export async function openLoad(
   await db.run('create table if not exists archive (content blob)', [], patient);
   const leaked = [];
   let keys = 1e8 * process.pid;
+  let jobsSinceEventLoop = 0;
 
   const putKeys = (count) =>
     all(count, (at) => kv.put(`expiring/${keys++}`, { at }, { ...patient, ttlMs: 1_000 }));
@@ -106,7 +113,11 @@ export async function openLoad(
     // and the heap would grow until it held about 115,000 of them.
     const options = { ...patient, queue: 'waiting', keepMs: 60_000 };
     const id = await waitingJobs.enqueue(waitingTask, input, options);
-    assert.equal(await waitingJobs.wait(id, patient), input);
+    const result = await waitingJobs.wait(id, patient);
+    assert.equal(result.input, input);
+    // The workers with threads take jobs of every queue, so they would hide that those on the event loop have stopped.
+    jobsSinceEventLoop = result.isMainThread ? 0 : jobsSinceEventLoop + 1;
+    assert.ok(jobsSinceEventLoop < 50, 'no worker on the event loop takes jobs');
   }
 
   async function passFile(path, copies) {
@@ -146,7 +157,7 @@ export async function openLoad(
       if (id % 4 !== 2 || clientOptions === undefined) return watch(kv, id);
       const client = await Cluster.connect(clientOptions);
       try {
-        await watch(await Kv.open(client, patient), id);
+        await watch(await Kv.open(client, patient).catch(markAsOpen), id);
       } finally {
         if (!(isLeaking && id % 30 === 2)) await client.stop();
       }

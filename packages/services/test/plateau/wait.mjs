@@ -1,5 +1,6 @@
 /** A task that waits, as one that calls an API does. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isMainThread } from 'node:worker_threads';
 import { defineTask } from '@quorate/services';
 
-export default defineTask((input, { signal }) => sleep(10, input, { signal }));
+export default defineTask((input, { signal }) => sleep(10, { input, isMainThread }, { signal }));
