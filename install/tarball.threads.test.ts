@@ -2,7 +2,7 @@
 /** The tarball, unpacked beside links to the dependencies that it declares: what needs no registry. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -66,6 +66,24 @@ test('so do those of each package of the workspace, when it is packed alone', as
 
 test('the examples of the README run beside each other', async () => {
   await runsBothExamplesOfReadme(new App(join(app.folder, 'readme')));
+});
+
+test.each(['chat', 'auction'])('a copy of the example %s serves its page from the sources', async (name) => {
+  const copy = new App(join(app.folder, `copied-${name}`));
+  copy.write('package.json', { type: 'module' });
+  cpSync(join(installed, 'examples'), join(copy.folder, 'examples'), { recursive: true });
+  mkdirSync(join(copy.folder, 'node_modules'));
+  symlinkSync(join(root, 'node_modules/tsx'), join(copy.folder, 'node_modules/tsx'));
+  const args = ['--import=tsx', `examples/${name}/main.ts`, './data', '0'];
+  const server = spawn(process.execPath, args, { cwd: copy.folder, stdio: ['ignore', 'pipe', 'inherit'] });
+  const closed = once(server, 'close');
+  onTestFinished(async () => {
+    server.kill('SIGKILL');
+    await closed;
+  });
+  const { value: url } = await createInterface(server.stdout)[Symbol.asyncIterator]().next();
+  const page = readFileSync(join(root, 'examples', name, 'page.html'), 'utf8');
+  expect(await (await fetch(url)).text()).toBe(page);
 });
 
 test('its command serves a directory with the services, and stops at SIGTERM', async () => {

@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { hasCode, messageOf } from 'quorate/core';
 import type { House } from './house.ts';
 
-const page = new URL('../../auction/page.html', import.meta.url);
+const page = new URL('./page.html', import.meta.url);
 
 class BadRequest extends Error {}
 

@@ -9,7 +9,7 @@ import { DurableActors } from 'quorate/services';
 import room from './room.ts';
 
 const [, , directory = './chat-data', port = '8080'] = process.argv;
-const page = await readFile(new URL('../../chat/page.html', import.meta.url));
+const page = await readFile(new URL('./page.html', import.meta.url));
 
 await using cluster = await Cluster.start({
   stateMachines: { room: new URL('./room.js', import.meta.url) },

@@ -6,7 +6,7 @@ import type { Cluster } from 'quorate';
 import { encodableText, hasCode, messageOf } from 'quorate/core';
 import type { Album } from './album.ts';
 
-const page = new URL('../../photos/page.html', import.meta.url);
+const page = new URL('./page.html', import.meta.url);
 const uploadBytesMax = 20 * 2 ** 20;
 const nodeNames = [...'abcdefgh'];
 
