@@ -67,7 +67,6 @@ export async function openLoad(
   await db.run('create table if not exists archive (content blob)', [], patient);
   const leaked = [];
   let keys = 1e8 * process.pid;
-  let jobsSinceEventLoop = 0;
 
   const putKeys = (count) =>
     all(count, (at) => kv.put(`expiring/${keys++}`, { at }, { ...patient, ttlMs: 1_000 }));
@@ -108,16 +107,15 @@ export async function openLoad(
     assert.equal(await post(), await post());
   }
 
-  async function waitInJob(input) {
+  /** @returns whether the task ran on an event loop */
+  async function waitInJob(waitMs) {
     // Without `keepMs`, these small jobs would slowly replace the large ones with which `fill` has filled the history,
     // and the heap would grow until it held about 115,000 of them.
     const options = { ...patient, queue: 'waiting', keepMs: 60_000 };
-    const id = await waitingJobs.enqueue(waitingTask, input, options);
+    const id = await waitingJobs.enqueue(waitingTask, waitMs, options);
     const result = await waitingJobs.wait(id, patient);
-    assert.equal(result.input, input);
-    // The workers with threads take jobs of every queue, so they would hide that those on the event loop have stopped.
-    jobsSinceEventLoop = result.isMainThread ? 0 : jobsSinceEventLoop + 1;
-    assert.ok(jobsSinceEventLoop < 50, 'no worker on the event loop takes jobs');
+    assert.equal(result.waitMs, waitMs);
+    return result.isMainThread;
   }
 
   async function passFile(path, copies) {
@@ -136,7 +134,12 @@ export async function openLoad(
         : namesJob(id)
           ? runJob(`round-${id}`, namedJobBytes)
           : runJob(),
-    waitingJobs: () => all(5, waitInJob),
+    async waitingJobs(id) {
+      if (id % 10 !== 3) return all(2, (at) => waitInJob(10 + at));
+      // The workers with threads serve every queue, and may take all short tasks ahead. They hand long ones back.
+      const ranOnEventLoop = await all(30, (at) => waitInJob(600 + at));
+      assert.ok(ranOnEventLoop.includes(true), 'no worker on an event loop takes jobs');
+    },
     async posts(id) {
       // A key of an interrupted round could expire between the two calls, so each process has its own.
       await all(10, (at) => postTwice(`${process.pid}/${id}/${at}`));

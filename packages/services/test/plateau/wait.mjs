@@ -3,4 +3,4 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
 import { defineTask } from '@quorate/services';
 
-export default defineTask((input, { signal }) => sleep(10, { input, isMainThread }, { signal }));
+export default defineTask((waitMs, { signal }) => sleep(waitMs, { waitMs, isMainThread }, { signal }));
