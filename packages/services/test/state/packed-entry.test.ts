@@ -62,8 +62,12 @@ test.each<[string, (store: Store, key: string, value: Uint8Array) => void]>([
     const heap = (after.used_heap_size - before.used_heap_size) / count;
     return { store, heap, external: (after.external_memory - before.external_memory) / count };
   };
-  const [long, short] = [weigh(161), weigh(160)];
-  expect(long.external).toBeGreaterThan(140);
-  expect(short.external).toBeLessThan(20);
-  expect(short.heap).toBeLessThan(1.05 * long.heap);
+  const pairs = Array.from({ length: 5 }, () => ({ long: weigh(161), short: weigh(160) }));
+  for (const { long, short } of pairs) {
+    expect(long.external).toBeGreaterThan(140);
+    expect(short.external).toBeLessThan(20);
+  }
+  // A single reading of the heap can be off by several percent, so the median decides.
+  const ratios = pairs.map(({ long, short }) => short.heap / long.heap).sort((a, b) => a - b);
+  expect(ratios[2]).toBeLessThan(1.05);
 });
