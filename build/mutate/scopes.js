@@ -88,8 +88,8 @@ export const scopes = {
     except: ['beyond the bound'],
   },
   tree: {
-    mutate: ['services/src/actors/store/{tree,tree-page}.ts'],
-    tests: ['services/test/actors/store/tree.test.ts'],
+    mutate: ['services/src/actors/replicated/pages/{tree,tree-page}.ts'],
+    tests: ['services/test/actors/pages/tree.test.ts'],
     except: ['sorted map with .* \\(2\\)', 'the keys of collections', 'the fields of a message'],
   },
   mail: {

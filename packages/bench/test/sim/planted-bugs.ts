@@ -368,12 +368,12 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'an actor that leaves the heap is not written',
     removals: [
       method(
-        'services/src/actors/store/busy-rows.ts#BusyRows#add',
+        'services/src/actors/replicated/pages/busy-rows.ts#BusyRows#add',
         (add) => (self, id, row) => self.get(id) === undefined && add.call(self, id, row),
       ),
       // Its place keeps the former state. An empty one would fail the first read, without any check.
       method(
-        'services/src/actors/store/tree.ts#Tree#set',
+        'services/src/actors/replicated/pages/tree.ts#Tree#set',
         (set) => (self, key, value) => !(key[0] === 'a' && value === '') && set.call(self, key, value),
       ),
     ],

@@ -1,7 +1,7 @@
 /** Shows the actors of one definition as they are stored, and drops messages. It needs no code of the app. */
 import type { CallOptions } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
-import { entryOf } from '../actors/entries.ts';
+import { entryOf } from '../actors/caller/entries.ts';
 import {
   type ActorCounts,
   type ActorGroup,
@@ -15,7 +15,7 @@ import {
   messageKind,
   type WaitingMessage,
 } from '../actors/message.ts';
-import { boundsOf, type CollectionKey } from '../actors/store/collection-keys.ts';
+import { boundsOf, type CollectionKey } from '../actors/replicated/pages/collection-keys.ts';
 import { restAfter } from '../actors/writes.ts';
 import { checkName } from '../limits.ts';
 

@@ -1,7 +1,7 @@
 /** The API of the ordered maps that an actor has beside its state. */
 import { invalid } from '../limits.ts';
 import { isProbed, lookUp } from './handlers.ts';
-import type { CollectionKey } from './store/collection-keys.ts';
+import type { CollectionKey } from './replicated/pages/collection-keys.ts';
 
 /** It is registered, because the module of an actor may import another copy of this package. */
 const collectionKey = Symbol.for('quorate.collection');

@@ -5,7 +5,7 @@
 import { SortedMap } from '@quorate/consensus';
 import type { CollectionChanges } from './replicated/effects.ts';
 import { type PackedState, stateToBytes } from './replicated/packed-state.ts';
-import { type Bytes, keyAfter } from './store/collection-keys.ts';
+import { type Bytes, keyAfter } from './replicated/pages/collection-keys.ts';
 
 /** A null value deletes the key. */
 export type Row = readonly [key: Bytes, value: PackedState | null];

@@ -1,7 +1,7 @@
 /** Idempotency keys on a log whose entries the test delays, loses and reorders. */
 import { builtInKey, checkCommandKey, wallTimeKey } from '@quorate/consensus/internal';
 import { expect, test, vi } from 'vitest';
-import { withKey } from '../../src/actors/keyed-calls.ts';
+import { withKey } from '../../src/actors/caller/keyed-calls.ts';
 import { type ActorCounts, keyReused, runAgain } from '../../src/actors/message.ts';
 import { checkoutOf, ttlMs } from './checkout.ts';
 import { call, Log, type Machine } from './log.ts';

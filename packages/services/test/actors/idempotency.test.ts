@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { limitDisk } from '../../../simulation/test/sql/site.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
 import { checkoutOf, ttlMs } from './checkout.ts';
+import { patient, Site } from './pages/site.ts';
 import { asOf } from './releases.ts';
-import { patient, Site } from './store/site.ts';
 
 const checkout = checkoutOf();
 const etcd = { storage: { etcd: { endpoints: ['http://localhost:2379'], prefix: '/app' } } };

@@ -5,10 +5,10 @@ import { expect, test } from 'vitest';
 import type { Message } from '../../src/actors/message.ts';
 import { Inbox } from '../../src/actors/replicated/inbox.ts';
 import { messageFrom } from '../../src/actors/replicated/message-queue.ts';
-import { beyond } from '../../src/actors/store/bytes.ts';
-import { area } from '../../src/actors/store/rows.ts';
-import { TreeShelves } from '../../src/actors/store/shelves.ts';
-import { Tree } from '../../src/actors/store/tree.ts';
+import { beyond } from '../../src/actors/replicated/pages/bytes.ts';
+import { area } from '../../src/actors/replicated/pages/rows.ts';
+import { TreeShelves } from '../../src/actors/replicated/pages/shelves.ts';
+import { Tree } from '../../src/actors/replicated/pages/tree.ts';
 
 const message = (fromId: string, toId: string): Message =>
   messageFrom('left', [fromId, 'left', toId, 0, 'add', null, null, null, 0]);

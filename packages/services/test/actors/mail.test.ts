@@ -11,7 +11,7 @@ import {
 } from '../../src/actors/message.ts';
 import { Mail } from '../../src/actors/replicated/mail.ts';
 import { loadMax, messageFrom, noLoad, repliesTo, rowOf } from '../../src/actors/replicated/message-queue.ts';
-import { TreeShelves } from '../../src/actors/store/shelves.ts';
+import { TreeShelves } from '../../src/actors/replicated/pages/shelves.ts';
 import { fromStored } from '../../src/value.ts';
 
 const topics: unknown[] = [];

@@ -3,7 +3,7 @@
 import type { ClusterOptions } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
-import { firstWindow } from '../../src/actors/call-window.ts';
+import { firstWindow } from '../../src/actors/caller/call-window.ts';
 import { type Postponement, timersBehind, turnMs } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
 import { call } from './log.ts';

@@ -1,7 +1,7 @@
 /** Answers what a handler thread asks about collections: from the writes in flight, and beneath them the tree. */
 import { tagOf } from '../replicated/effects.ts';
 import type { GroupState } from '../replicated/group-state.ts';
-import type { StoredRows } from '../store/collections.ts';
+import type { StoredRows } from '../replicated/pages/collections.ts';
 import type { Question } from '../thread/actor-collections.ts';
 import { type Entry, LayeredRows, type Page, pageBytesMax, type Rows } from '../writes.ts';
 import type { Draft } from './draft.ts';

@@ -15,10 +15,10 @@ import {
 } from '../replicated/effects.ts';
 import type { GroupState, ObstacleOf } from '../replicated/group-state.ts';
 import { rowOf } from '../replicated/message-queue.ts';
+import { nameOfKey } from '../replicated/pages/idempotency-keys.ts';
 import { patchOf } from '../replicated/patch.ts';
 import { addLoads, requireRoomForMessages } from '../replicated/send-limits.ts';
 import type { Outcome } from '../replicated/turn.ts';
-import { nameOfKey } from '../store/idempotency-keys.ts';
 import {
   bytesOfActor,
   bytesOfOutput,

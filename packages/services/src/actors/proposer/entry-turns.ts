@@ -20,9 +20,9 @@ import {
 import type { Actor } from '../replicated/actor-table.ts';
 import type { Failure, LoggedCall, LoggedKeyedCall } from '../replicated/effects.ts';
 import { errorBody, repliesTo } from '../replicated/message-queue.ts';
+import type { IdempotencyKeys } from '../replicated/pages/idempotency-keys.ts';
 import type { Outcome } from '../replicated/turn.ts';
 import { addsData, removesData, retryOf, timerFailure } from '../replicated/turn-runner.ts';
-import type { IdempotencyKeys } from '../store/idempotency-keys.ts';
 import type { Run } from '../thread/ban-list.ts';
 import {
   type FailedTimer,

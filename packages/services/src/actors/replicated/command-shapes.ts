@@ -3,7 +3,7 @@ import { anything, integer, schemaViolation, text } from '@quorate/core';
 import { each, row, type Shape } from '@quorate/core/internal';
 import { fitsIn } from '../../limits.ts';
 import { actorCommandKind as kind } from '../message.ts';
-import { idempotencyKeyBytesMax } from '../store/idempotency-keys.ts';
+import { idempotencyKeyBytesMax } from './pages/idempotency-keys.ts';
 
 const name = text(Number.MAX_SAFE_INTEGER);
 const whole = integer();

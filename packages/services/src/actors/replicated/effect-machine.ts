@@ -16,8 +16,6 @@ import {
   pagedActorsVersion,
   runAgain,
 } from '../message.ts';
-import type { IdempotencyKeys } from '../store/idempotency-keys.ts';
-import { inPages } from '../store/paged-machine.ts';
 import { noTimers } from './actor-table.ts';
 import { moverOf } from './command-shapes.ts';
 import {
@@ -34,6 +32,8 @@ import { type ActorMachine, createMachine } from './machine.ts';
 import { neverAnswered } from './mail.ts';
 import { holdsSchema, noLoad, numberedRowsSchema, replyBodySchema } from './message-queue.ts';
 import type { PackedState } from './packed-state.ts';
+import type { IdempotencyKeys } from './pages/idempotency-keys.ts';
+import { inPages } from './pages/paged-machine.ts';
 import { patched } from './patch.ts';
 
 /** The part of a replica that runs the handlers. It only reads the replicated state. */

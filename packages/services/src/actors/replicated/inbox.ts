@@ -4,10 +4,10 @@
  */
 
 import type { Backlog, Hold, Load, Message } from '../message.ts';
-import type { Pair } from '../store/lane-rows.ts';
-import { heapShelves, type Numbered, type Shelves } from '../store/shelves.ts';
 import { busyLoadOf, Lanes } from './lanes.ts';
 import { bytesOfMessage, loadMax, MessageQueue, noLoad, reaches } from './message-queue.ts';
+import type { Pair } from './pages/lane-rows.ts';
+import { heapShelves, type Numbered, type Shelves } from './pages/shelves.ts';
 
 export type Retry = readonly [error: string, attempts: number, atMs: number];
 const retryAt = { error: 0, attempts: 1, atMs: 2 } as const;

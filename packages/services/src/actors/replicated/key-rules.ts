@@ -1,8 +1,8 @@
 /** What replicas decide about idempotency keys. A proposer may lag behind the log, so it has no say in either rule. */
 import type { StoredValue } from '../../value.ts';
 import { keyReused } from '../message.ts';
-import type { IdempotencyKeys } from '../store/idempotency-keys.ts';
 import type { AddedKey, LoggedKeyedCall } from './effects.ts';
+import type { IdempotencyKeys } from './pages/idempotency-keys.ts';
 
 /**
  * If so, the whole change is void. Its tag does not show that: a call that only enqueues leaves the tag unchanged, and

@@ -6,10 +6,10 @@
  */
 import { SortedMap } from '@quorate/consensus';
 import type { Load, Message } from '../message.ts';
-import { type Bytes, beyond, fromU64, u64 } from '../store/bytes.ts';
-import { formats, keyOf, type Lane, type Pair, type Receiver, senderKeyOf } from '../store/lane-rows.ts';
-import type { Keyed, Numbered, Shelves } from '../store/shelves.ts';
 import { bytesOfMessage, loadMax, noLoad, reaches } from './message-queue.ts';
+import { type Bytes, beyond, fromU64, u64 } from './pages/bytes.ts';
+import { formats, keyOf, type Lane, type Pair, type Receiver, senderKeyOf } from './pages/lane-rows.ts';
+import type { Keyed, Numbered, Shelves } from './pages/shelves.ts';
 
 /** What may wait in a lane that is stuck. The stuck lanes of one receiver may hold `loadMax` together. */
 export const stuckLaneMax: Readonly<Load> = { count: 10_000, bytes: 32 * 2 ** 20 };

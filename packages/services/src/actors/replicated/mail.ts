@@ -19,7 +19,6 @@ import {
   type ReplyBody,
   type ReplyTo,
 } from '../message.ts';
-import { heapShelves, type Numbered, type Shelves } from '../store/shelves.ts';
 import { Inbox, type Retry } from './inbox.ts';
 import {
   bytesOfMessage,
@@ -30,6 +29,7 @@ import {
   repliesTo,
   rowOf,
 } from './message-queue.ts';
+import { heapShelves, type Numbered, type Shelves } from './pages/shelves.ts';
 
 /** Null once the outcome is in the inbox, until the queues have been told so. */
 type AwaitedJob = readonly [id: string, ...ReplyTo] | null;

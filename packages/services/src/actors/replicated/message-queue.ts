@@ -3,8 +3,8 @@ import { flag, integer, list, optional, text, tuple } from '@quorate/core';
 import { nameSchema, valueSchema } from '../../state/queue/queued-job.ts';
 import { bytesOf, ownCopyOf, toStored } from '../../value.ts';
 import { type Load, type Message, type MessageRow, messageKind, type ReplyBody } from '../message.ts';
-import { packFields, unpackFields } from '../store/rows.ts';
-import type { Followed, Numbered, Shelves, ValueFormat } from '../store/shelves.ts';
+import { packFields, unpackFields } from './pages/rows.ts';
+import type { Followed, Numbered, Shelves, ValueFormat } from './pages/shelves.ts';
 
 /** What may wait for one definition. It decides the results of commands, so it changes only with `newestEffectsVersion`. */
 export const loadMax: Readonly<Load> = { count: 100_000, bytes: 256 * 2 ** 20 };

@@ -7,7 +7,7 @@ import { CodedError } from '@quorate/core';
 import { firstBatch } from '../../state/batch.ts';
 import { bytesOf, ownCopyOf } from '../../value.ts';
 import type { Load, NumberedJob, OutboxJob, OutboxPage } from '../message.ts';
-import { type Followed, heapShelves, type Numbered, type Shelves } from '../store/shelves.ts';
+import { type Followed, heapShelves, type Numbered, type Shelves } from './pages/shelves.ts';
 
 /** These limits decide the results of commands, so they never change. */
 const jobsMax = 100_000;

@@ -1,6 +1,6 @@
 /** A collection as it was before a request, which the handler thread reads by asking its node. */
 import type { PackedState } from '../replicated/packed-state.ts';
-import type { Bytes } from '../store/collection-keys.ts';
+import type { Bytes } from '../replicated/pages/collection-keys.ts';
 import type { Page, Presence, Rows } from '../writes.ts';
 
 export type RowsCall =

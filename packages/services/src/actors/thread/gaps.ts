@@ -3,7 +3,7 @@
  * the first entry would pass all that it has deleted, each time.
  */
 import { SortedMap } from '@quorate/consensus';
-import { type Bytes, keyAfter } from '../store/collection-keys.ts';
+import { type Bytes, keyAfter } from '../replicated/pages/collection-keys.ts';
 
 type Interval = [from: Bytes, to: Bytes];
 

@@ -9,7 +9,7 @@ import {
   decodeKey,
   encodeKey,
   keyAfter,
-} from '../store/collection-keys.ts';
+} from '../replicated/pages/collection-keys.ts';
 import { bytesOfRow } from '../turn-size.ts';
 import { type Entry, type Layer, type LayeredRows, newLayer, type Row, type Written } from '../writes.ts';
 import { Gaps } from './gaps.ts';

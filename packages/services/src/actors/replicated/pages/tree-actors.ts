@@ -8,8 +8,8 @@ import {
   restoredActor,
   type StoredActor,
   stored,
-} from '../replicated/actor-table.ts';
-import type { PackedState } from '../replicated/packed-state.ts';
+} from '../actor-table.ts';
+import type { PackedState } from '../packed-state.ts';
 import { BusyRows } from './busy-rows.ts';
 import { type Bytes, fromU32, u32 } from './bytes.ts';
 import { packRow, unpackRow } from './rows.ts';

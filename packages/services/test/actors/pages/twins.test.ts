@@ -10,12 +10,12 @@ import { GroupState } from '../../../src/actors/replicated/group-state.ts';
 import { laneOf } from '../../../src/actors/replicated/inbox.ts';
 import { noLoad } from '../../../src/actors/replicated/message-queue.ts';
 import { packState, stateToBytes } from '../../../src/actors/replicated/packed-state.ts';
-import { beyond, u32 } from '../../../src/actors/store/bytes.ts';
-import { boundsOf, encodeKey } from '../../../src/actors/store/collection-keys.ts';
-import { HeapCopy } from '../../../src/actors/store/heap-copy.ts';
-import { area } from '../../../src/actors/store/rows.ts';
-import { TreeShelves } from '../../../src/actors/store/shelves.ts';
-import * as layout from '../../../src/actors/store/tree-page.ts';
+import { beyond, u32 } from '../../../src/actors/replicated/pages/bytes.ts';
+import { boundsOf, encodeKey } from '../../../src/actors/replicated/pages/collection-keys.ts';
+import { HeapCopy } from '../../../src/actors/replicated/pages/heap-copy.ts';
+import { area } from '../../../src/actors/replicated/pages/rows.ts';
+import { TreeShelves } from '../../../src/actors/replicated/pages/shelves.ts';
+import * as layout from '../../../src/actors/replicated/pages/tree-page.ts';
 
 const context = { leaseTimeMs: 0, notify: () => undefined };
 const ids = [...'abcdefghijklmnopqrstuvwxyzé\uffff😀', 'a\0', 'x'.repeat(1_024)];

@@ -2,18 +2,18 @@
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { alone } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
-import { type Call, endlessMs } from '../client/call.ts';
-import { type Lifetime, optionNames } from '../client/lifetime.ts';
-import { callOptionsOf } from '../client/service-group.ts';
-import { checkFlag, checkWhole, invalid } from '../limits.ts';
-import { type Feed, subscribe } from '../watch/subscription.ts';
-import type { Bound } from './collection.ts';
-import type { ActorGroup, ActorView, EntryPage } from './message.ts';
-import type { Migrations } from './migrations.ts';
-import { decodeState } from './replicated/packed-state.ts';
+import { type Call, endlessMs } from '../../client/call.ts';
+import { type Lifetime, optionNames } from '../../client/lifetime.ts';
+import { callOptionsOf } from '../../client/service-group.ts';
+import { checkFlag, checkWhole, invalid } from '../../limits.ts';
+import { type Feed, subscribe } from '../../watch/subscription.ts';
+import type { Bound } from '../collection.ts';
+import type { ActorGroup, ActorView, EntryPage } from '../message.ts';
+import type { Migrations } from '../migrations.ts';
+import { decodeState } from '../replicated/packed-state.ts';
+import { type Bytes, boundsOf, type CollectionKey, decodeKey } from '../replicated/pages/collection-keys.ts';
+import { restAfter } from '../writes.ts';
 import type { SharedViews } from './shared-views.ts';
-import { type Bytes, boundsOf, type CollectionKey, decodeKey } from './store/collection-keys.ts';
-import { restAfter } from './writes.ts';
 
 /** The options of {@link DurableActors.entries}. */
 export interface EntriesOptions<Key = CollectionKey> extends CallOptions {

@@ -8,7 +8,7 @@ import {
   runAgain,
   timeNotAgreed,
   timersBehind,
-} from './message.ts';
+} from '../message.ts';
 
 export const callAgainMs = 250;
 

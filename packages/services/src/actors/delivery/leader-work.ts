@@ -1,8 +1,8 @@
 /** What the node that leads a group of actors does in the background: it delivers messages, and watches the queues. */
 import type { BackgroundHost, BackgroundWork } from '@quorate/consensus/internal';
 import { repeat } from '../../client/repeat.ts';
-import { identify } from '../courier.ts';
 import type { GroupState } from '../replicated/group-state.ts';
+import { identify } from './courier.ts';
 import { LeaderCourier } from './leader-courier.ts';
 import { QueueWatch } from './queue-watch.ts';
 

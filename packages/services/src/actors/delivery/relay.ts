@@ -8,12 +8,12 @@ import type { GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { repeat } from '../client/repeat.ts';
-import type { QueueClient } from '../compute/queue/queue-client.ts';
-import { awaitedMark, type JobOrder, outboxNameOf, placeholderOf } from '../queue-messages.ts';
+import { repeat } from '../../client/repeat.ts';
+import type { QueueClient } from '../../compute/queue/queue-client.ts';
+import { awaitedMark, type JobOrder, outboxNameOf, placeholderOf } from '../../queue-messages.ts';
+import { lookUp } from '../handlers.ts';
+import { type ActorGroup, actorCommandKind, type OutboxPage } from '../message.ts';
 import { Duty } from './duty.ts';
-import { lookUp } from './handlers.ts';
-import { type ActorGroup, actorCommandKind, type OutboxPage } from './message.ts';
 
 const lookForUpgradeMs = 10_000;
 /** A warning takes several looks, so that a relay has time to catch up after an outage. */

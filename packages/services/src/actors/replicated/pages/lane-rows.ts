@@ -1,6 +1,6 @@
 /** The keys and values of an inbox's index (`../replicated/lanes.ts`). This is a stored format. */
 import { createHash } from 'node:crypto';
-import type { Load, Message } from '../message.ts';
+import type { Load, Message } from '../../message.ts';
 import { type Bytes, fromU64, u64 } from './bytes.ts';
 import type { RowFormat, ValueFormat } from './shelves.ts';
 

@@ -8,7 +8,7 @@ import { GroupState } from '../../../src/actors/replicated/group-state.ts';
 import { Inbox } from '../../../src/actors/replicated/inbox.ts';
 import { messageFrom } from '../../../src/actors/replicated/message-queue.ts';
 import { packState } from '../../../src/actors/replicated/packed-state.ts';
-import { TreeShelves } from '../../../src/actors/store/shelves.ts';
+import { TreeShelves } from '../../../src/actors/replicated/pages/shelves.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage: () => void = runInNewContext('gc');

@@ -1,20 +1,20 @@
 /**
  * Leaders up to release 0.3.0 run no couriers, so the processes that have opened the actors do it for them. A later
- * leader never answers these queries, and delivers the messages itself (`leader/`).
+ * leader never answers these queries, and delivers the messages itself (`leader-courier.ts`).
  */
 import { once, setMaxListeners } from 'node:events';
 import type { GroupSource } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
-import { type Retrying, repeat } from '../client/repeat.ts';
-import { identify, keepCarrying } from './courier.ts';
+import { type Retrying, repeat } from '../../client/repeat.ts';
 import {
   type ActorGroup,
   effectsVersion,
   actorCommandKind as kind,
   logsEffects,
   type OutgoingPage,
-} from './message.ts';
+} from '../message.ts';
+import { identify, keepCarrying } from './courier.ts';
 
 const lookForGroupMs = 10_000;
 

@@ -1,6 +1,6 @@
 /** Lets all watchers of an actor wait for its next state with one query, and its followers read the next page with one. */
-import type { Call, Step } from '../client/call.ts';
-import type { ActorGroup, ActorView } from './message.ts';
+import type { Call, Step } from '../../client/call.ts';
+import type { ActorGroup, ActorView } from '../message.ts';
 
 type Read = (signal: AbortSignal) => Promise<unknown>;
 

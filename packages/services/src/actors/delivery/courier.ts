@@ -5,8 +5,8 @@
 import type { CallOptions } from '@quorate/consensus';
 import { type Clock, encodableText, hasCode, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { repeat } from '../client/repeat.ts';
-import { type ActorGroup, errorLengthMax, actorCommandKind as kind, type OutgoingPage } from './message.ts';
+import { repeat } from '../../client/repeat.ts';
+import { type ActorGroup, errorLengthMax, actorCommandKind as kind, type OutgoingPage } from '../message.ts';
 
 const fullInboxPauseMs = 100;
 /** Deliveries share a confirmation, whose write would otherwise delay the next message of a conversation. */

@@ -5,22 +5,22 @@
 import { environmentOf } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { Call } from '../client/call.ts';
-import { repeat } from '../client/repeat.ts';
-import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
-import { JobWaits } from '../compute/queue/job-waits.ts';
-import { infoOf } from '../compute/queue/queue-client.ts';
-import { outboxNameOf } from '../queue-messages.ts';
-import { Duty } from './duty.ts';
+import { Call } from '../../client/call.ts';
+import { repeat } from '../../client/repeat.ts';
+import { ServiceGroup, servicesGroupName } from '../../client/service-group.ts';
+import { JobWaits } from '../../compute/queue/job-waits.ts';
+import { infoOf } from '../../compute/queue/queue-client.ts';
+import { outboxNameOf } from '../../queue-messages.ts';
 import {
   type AwaitedPage,
   type Backlog,
   actorCommandKind as kind,
   messageKind,
   type ReplyBody,
-} from './message.ts';
+} from '../message.ts';
+import { errorBody, noLoad } from '../replicated/message-queue.ts';
+import { Duty } from './duty.ts';
 import type { RelayParts } from './relay.ts';
-import { errorBody, noLoad } from './replicated/message-queue.ts';
 
 const fullInboxPauseMs = 1_000;
 const warnAfterMs = 10_000;

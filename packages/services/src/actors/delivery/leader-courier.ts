@@ -3,8 +3,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { BackgroundHost } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import { repeat } from '../../client/repeat.ts';
-import { identify, keepCarrying, unlessRemoved } from '../courier.ts';
-import { Duty } from '../duty.ts';
 import {
   type ActorGroup,
   type Backlog,
@@ -15,6 +13,8 @@ import {
 import type { GroupState } from '../replicated/group-state.ts';
 import type { Outgoing } from '../replicated/mail.ts';
 import { noLoad } from '../replicated/message-queue.ts';
+import { identify, keepCarrying, unlessRemoved } from './courier.ts';
+import { Duty } from './duty.ts';
 
 const copyHoldsEveryMs = 500;
 const noBacklog: Backlog = { isFull: false, stuck: noLoad, holds: [] };

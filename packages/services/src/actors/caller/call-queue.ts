@@ -3,11 +3,12 @@ import type { CallOptions, Group } from '@quorate/consensus';
 import { defaultSessionLimitsOfClient, owned } from '@quorate/consensus/internal';
 import { type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
 import { abortedBy, pause } from '@quorate/core/internal';
-import { Outcome } from '../client/outcome.ts';
-import { SharedDeadline } from '../client/shared-deadline.ts';
-import { type Link, LinkedList } from '../collections/linked-list.ts';
-import { RenewedMap } from '../collections/renewed-map.ts';
-import type { StoredValue } from '../value.ts';
+import { Outcome } from '../../client/outcome.ts';
+import { SharedDeadline } from '../../client/shared-deadline.ts';
+import { type Link, LinkedList } from '../../collections/linked-list.ts';
+import { RenewedMap } from '../../collections/renewed-map.ts';
+import type { StoredValue } from '../../value.ts';
+import { type ActorGroup, type AnyCall, actorCommandKind, decoded, turnMs } from '../message.ts';
 import {
   callAgainMs,
   type Delay,
@@ -18,7 +19,6 @@ import {
   othersWentFirst,
 } from './call-errors.ts';
 import { CallWindow, firstWindow } from './call-window.ts';
-import { type ActorGroup, type AnyCall, actorCommandKind, decoded, turnMs } from './message.ts';
 
 /** A leader refuses a call that would wait for longer. */
 const attemptMsMax = 1_000;

@@ -3,15 +3,15 @@ import { createHash } from 'node:crypto';
 import type { CallOptions } from '@quorate/consensus';
 import { type Clock, CodedError, decodeCopy, encodeWithin, hasCode } from '@quorate/core';
 import { pause, typedLimits } from '@quorate/core/internal';
-import { checkName, invalid } from '../limits.ts';
+import { checkName, invalid } from '../../limits.ts';
 import {
   type ActorGroup,
   actorCommandKind,
   type CallCommand,
   type KeyedCall,
   keysAwaitUpgrade,
-} from './message.ts';
-import { idempotencyKeyBytesMax } from './store/idempotency-keys.ts';
+} from '../message.ts';
+import { idempotencyKeyBytesMax } from '../replicated/pages/idempotency-keys.ts';
 
 const [askAgainMsMin, askAgainMsMax] = [10, 250];
 

@@ -5,10 +5,14 @@ import { SortedMap } from '@quorate/consensus';
 import { type Random, seededRandom } from '@quorate/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { beyond, u32 } from '../../../src/actors/store/bytes.ts';
-import { type CollectionKey, decodeKey, encodeKey } from '../../../src/actors/store/collection-keys.ts';
-import { packFields, unpackFields } from '../../../src/actors/store/rows.ts';
-import { Tree, type TreePages } from '../../../src/actors/store/tree.ts';
+import { beyond, u32 } from '../../../src/actors/replicated/pages/bytes.ts';
+import {
+  type CollectionKey,
+  decodeKey,
+  encodeKey,
+} from '../../../src/actors/replicated/pages/collection-keys.ts';
+import { packFields, unpackFields } from '../../../src/actors/replicated/pages/rows.ts';
+import { Tree, type TreePages } from '../../../src/actors/replicated/pages/tree.ts';
 
 /** Every view is in the same buffer, as with a cache of one page, so a view that is kept too long or changed shows. */
 class TestPages implements TreePages {

@@ -1,7 +1,7 @@
 /** Copies a state from the heap into a tree, while entries continue to change it. */
 import type { PagedCopy } from '@quorate/consensus/internal';
-import type { ActorTable } from '../replicated/actor-table.ts';
-import type { GroupState } from '../replicated/group-state.ts';
+import type { ActorTable } from '../actor-table.ts';
+import type { GroupState } from '../group-state.ts';
 import { QueuesCopy } from './queues-copy.ts';
 import type { TreeActors } from './tree-actors.ts';
 

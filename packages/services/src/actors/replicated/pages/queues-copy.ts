@@ -1,7 +1,7 @@
 /** Copies the messages and jobs of a state on the heap, while entries continue to change them. */
-import type { Message } from '../message.ts';
-import type { GroupState } from '../replicated/group-state.ts';
-import type { MessageQueue } from '../replicated/message-queue.ts';
+import type { Message } from '../../message.ts';
+import type { GroupState } from '../group-state.ts';
+import type { MessageQueue } from '../message-queue.ts';
 import type { Followed } from './shelves.ts';
 
 export class QueuesCopy {

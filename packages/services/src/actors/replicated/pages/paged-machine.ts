@@ -15,8 +15,8 @@ import {
   withdrawn,
 } from '@quorate/consensus/internal';
 import { CodedError, messageOf } from '@quorate/core';
-import { GroupState } from '../replicated/group-state.ts';
-import type { ActorMachine } from '../replicated/machine.ts';
+import { GroupState } from '../group-state.ts';
+import type { ActorMachine } from '../machine.ts';
 import { HeapCopy } from './heap-copy.ts';
 import { TreeShelves } from './shelves.ts';
 
