@@ -1,0 +1,161 @@
+/** Spans for the calls of durable actors and for the attempts of tasks. The app supplies OpenTelemetry. */
+import { type CodedError, messageOf } from '@quorate/core';
+import { formatTrace, parseTrace } from './carried-trace.ts';
+import type { Outcome } from './job-messages.ts';
+import { invalid } from './limits.ts';
+
+interface SpanContext {
+  readonly traceId: string;
+  readonly spanId: string;
+  readonly traceFlags: number;
+  readonly isRemote?: boolean;
+}
+
+interface Span {
+  spanContext(): SpanContext;
+  setAttribute(name: string, value: string): unknown;
+  setStatus(status: { code: number; message: string }): unknown;
+  end(): void;
+}
+
+interface Context {
+  getValue(key: symbol): unknown;
+  setValue(key: symbol, value: unknown): Context;
+}
+
+/** The part of `@opentelemetry/api` 1.x that is used. */
+interface Api {
+  readonly ROOT_CONTEXT: Context;
+  readonly context: { active(): Context; with<Result>(context: Context, run: () => Result): Result };
+  readonly trace: {
+    getTracer(name: string): { startSpan(name: string, options: object, parent?: Context): Span };
+    getSpanContext(context: Context): SpanContext | undefined;
+    isSpanContextValid(span: SpanContext): boolean;
+    setSpan(context: Context, span: Span): Context;
+    setSpanContext(context: Context, span: SpanContext): Context;
+  };
+}
+
+export interface AttemptSpan {
+  /** The W3C header that makes this span a parent. It is undefined if the span has no id, as without an SDK. */
+  readonly traceparent: string | undefined;
+  /** Makes the span active in `run`. */
+  within<Result>(run: () => Result): Result;
+  /** The first call counts. An attempt that was given up has no outcome. */
+  end(outcome?: Outcome): void;
+}
+
+const spanKind = { client: 2, consumer: 4 };
+const errorStatus = 2;
+const sampledFlag = 1;
+/** In the context of a task: the hops of the calls and jobs that it makes. */
+const hopsKey = Symbol('quorate.hops');
+
+let enabled: Api | undefined;
+
+/**
+ * Makes this thread report an OpenTelemetry span for each call of a durable actor and each attempt of a task. A sampled
+ * trace follows messages, jobs and replies, also into other processes.
+ *
+ * @param api The module `@opentelemetry/api`, or `undefined` to stop.
+ * @throws `ERR_OPTION_INVALID` for any other value.
+ */
+export function enableTracing(
+  api: { readonly trace: object; readonly context: object; readonly ROOT_CONTEXT: object } | undefined,
+): void {
+  const given = api as Api | undefined;
+  const isApi = typeof given?.trace?.getTracer === 'function' && given.context && given.ROOT_CONTEXT;
+  if (given !== undefined && !isApi)
+    throw invalid(
+      'api',
+      api,
+      'all exports of the module @opentelemetry/api (import * as otel), or undefined',
+    );
+  enabled = given;
+}
+
+export function isTracing(): boolean {
+  return enabled !== undefined;
+}
+
+/** The trace for a job that is created now. It is undefined unless a sampled span is active. */
+export function activeTrace(): string | undefined {
+  if (enabled === undefined) return undefined;
+  const span = enabled.trace.getSpanContext(enabled.context.active());
+  return span && traceBelow(enabled, span);
+}
+
+/** The span is not made active, because the timers and batches that a call starts also serve other calls. */
+export async function traceCall(
+  { definition, id, method }: { readonly definition: string; readonly id: string; readonly method: string },
+  call: (trace?: string) => Promise<unknown>,
+): Promise<unknown> {
+  const api = enabled;
+  if (api === undefined) return call();
+  const span = api.trace.getTracer('quorate').startSpan(`${definition}.${method}`, {
+    kind: spanKind.client,
+    attributes: { 'quorate.definition': definition, 'quorate.actor': id, 'quorate.method': method },
+  });
+  try {
+    return await call(traceBelow(api, span.spanContext()));
+  } catch (error) {
+    const { code, details, name } = Object(error) as Partial<CodedError>;
+    fail(span, details?.['code'] ?? code ?? name, messageOf(error));
+    throw error;
+  } finally {
+    span.end();
+  }
+}
+
+/**
+ * @param trace what the job carries. Without one, the span begins a trace.
+ * @returns undefined while tracing is off
+ */
+export function beginAttemptSpan(
+  module: string,
+  jobId: string | undefined,
+  trace: unknown,
+): AttemptSpan | undefined {
+  const api = enabled;
+  if (api === undefined) return undefined;
+  const origin = parseTrace(trace);
+  const root = api.ROOT_CONTEXT.setValue(hopsKey, (origin?.hops ?? 0) + 1);
+  const remote = origin && { traceId: origin.traceId, spanId: origin.spanId, traceFlags: sampledFlag };
+  const parent = remote ? api.trace.setSpanContext(root, { ...remote, isRemote: true }) : root;
+  const attributes = { 'quorate.job': jobId, 'quorate.actor': origin?.actor };
+  const span = api.trace
+    .getTracer('quorate')
+    .startSpan(`task ${module}`, { kind: spanKind.consumer, attributes }, parent);
+  let hasEnded = false;
+  return {
+    traceparent: api.trace.isSpanContextValid(span.spanContext()) ? headerOf(span.spanContext()) : undefined,
+    within: (run) => api.context.with(api.trace.setSpan(parent, span), run),
+    end(outcome) {
+      if (hasEnded) return;
+      hasEnded = true;
+      if (outcome === undefined) fail(span, 'ERR_ABORTED', 'the attempt was given up');
+      else if (outcome[0] !== 'complete') fail(span, outcome[1].code ?? outcome[1].name, outcome[1].message);
+      span.end();
+    },
+  };
+}
+
+/** The W3C header for a task whose worker reports no spans. */
+export function traceparentOf(trace: unknown): string | undefined {
+  const origin = parseTrace(trace);
+  return origin && headerOf({ ...origin, traceFlags: sampledFlag });
+}
+
+function headerOf({ traceId, spanId, traceFlags }: SpanContext): string {
+  return `00-${traceId}-${spanId}-0${traceFlags & sampledFlag}`;
+}
+
+function traceBelow(api: Api, span: SpanContext): string | undefined {
+  if ((span.traceFlags & sampledFlag) === 0) return undefined;
+  return formatTrace(span, Number(api.context.active().getValue(hopsKey) ?? 0));
+}
+
+function fail(span: Span, type: unknown, message: string): void {
+  span.setAttribute('error.type', String(type));
+  span.setStatus({ code: errorStatus, message });
+}
