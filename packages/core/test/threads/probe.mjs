@@ -29,6 +29,15 @@ export default defineActor((context) => {
         throw new Error('nobody catches this');
       });
     },
+    // It answers only if the thread survives the error.
+    stray: ({ isRejection }) =>
+      new Promise((resolve) =>
+        setImmediate(() => {
+          setTimeout(resolve, 1, 'survived');
+          if (isRejection) return Promise.reject(new Error('nobody handles this'));
+          throw new Error('nobody catches this');
+        }),
+      ),
     exhaust: () => {
       const hoard = [];
       while (true) hoard.push(Array.from({ length: 10_000 }, () => ({})));
