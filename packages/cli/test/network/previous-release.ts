@@ -27,31 +27,34 @@ export interface Release {
 }
 
 export const previous: Release = {
-  name: '0.4.0',
-  commit: '8d153a54',
+  name: '0.5.0',
+  commit: '6bdf5faa',
   level: 5,
   servicesVersion: 6,
-  actorsVersion: 2 ** 30 + 1,
+  actorsVersion: 2 ** 30 + 2,
   hasSqlTransactions: true,
 };
 
-export const intermediate: Release = {
-  name: '0.3.0',
-  commit: 'a29eb0ae',
-  level: 4,
-  servicesVersion: 5,
-  actorsVersion: 2 ** 30,
-  hasSqlTransactions: true,
-};
-
-/** The oldest release whose members and clients are supported. */
-export const oldest: Release = {
-  name: '0.2.0',
-  commit: '4c789949',
-  level: 3,
-  servicesVersion: 4,
-  hasSqlTransactions: false,
-};
+/** The other releases whose members and clients are supported. */
+export const older: readonly Release[] = [
+  {
+    name: '0.4.0',
+    commit: '8d153a54',
+    level: 5,
+    servicesVersion: 6,
+    actorsVersion: 2 ** 30 + 1,
+    hasSqlTransactions: true,
+  },
+  {
+    name: '0.3.0',
+    commit: 'a29eb0ae',
+    level: 4,
+    servicesVersion: 5,
+    actorsVersion: 2 ** 30,
+    hasSqlTransactions: true,
+  },
+  { name: '0.2.0', commit: '4c789949', level: 3, servicesVersion: 4, hasSqlTransactions: false },
+];
 
 export const withoutHistory = 'the git history lacks an earlier release: run git fetch --unshallow';
 
@@ -62,7 +65,10 @@ const run = (cwd: string, program: string, ...given: string[]) =>
 function skipTypeChecks(folder: string): void {
   const packages = readdirSync(join(folder, 'packages')).map((name) => join(folder, 'packages', name));
   for (const manifest of [folder, ...packages].map((one) => join(one, 'package.json')))
-    writeFileSync(manifest, readFileSync(manifest, 'utf8').replaceAll('"tsc -b', '$& --noCheck'));
+    writeFileSync(
+      manifest,
+      readFileSync(manifest, 'utf8').replaceAll(/"tsc -b(?!.*--noCheck)/g, '$& --noCheck'),
+    );
 }
 
 /** @returns the folder of its build, or undefined if the history lacks the commit */

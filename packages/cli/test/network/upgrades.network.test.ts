@@ -8,7 +8,7 @@ import { freeAddresses } from '../command.ts';
 import { Deployment, type DeploymentOptions, type Machine } from './deployment.ts';
 import { Load } from './load.ts';
 import { newest } from './newest.ts';
-import { buildRelease, intermediate, oldest, previous, withoutHistory } from './previous-release.ts';
+import { buildRelease, older, previous, withoutHistory } from './previous-release.ts';
 
 /** It allows for a busy machine. The summary shows how long the slowest call took. */
 const timeoutMs = 30_000;
@@ -76,7 +76,12 @@ const goingBack = process.env['QUORATE_GOING_BACK']?.split(',').map(Number) ?? [
 const isOld = ({ quorate }: Machine): boolean => quorate === 'previous';
 const soon = { timeout: 60_000, interval: 500 };
 
-/** Two calls with one idempotency key wait through the whole rollout. If a member ignored the key, the count would show it. */
+const firstVersionWithKeys = 2 ** 30 + 2;
+
+/**
+ * Two calls have one idempotency key. If the old release has no keys, they wait through the whole rollout. If a member
+ * ignored or forgot the key, the count would show it.
+ */
 async function beginOrders(deployment: Deployment, oldClient: Machine, newClient: Machine, version: number) {
   let count = 0;
   const placeWithKey = (timeoutMs: number) =>
@@ -90,7 +95,10 @@ async function beginOrders(deployment: Deployment, oldClient: Machine, newClient
 
   await placeWithoutKey();
   await expectVersion(version);
-  expect(await placeWithKey(3_000)).toMatchObject({ code: 'ERR_UPGRADE_PENDING' });
+  const keyedCount = version >= firstVersionWithKeys ? ++count : undefined;
+  if (keyedCount === undefined)
+    expect(await placeWithKey(3_000)).toMatchObject({ code: 'ERR_UPGRADE_PENDING' });
+  else expect(await placeWithKey(timeoutMs)).toEqual({ ok: true, result: keyedCount });
   const waiting = [placeWithKey(3_600_000), placeWithKey(3_600_000)];
   return {
     placeWithoutKey,
@@ -101,7 +109,7 @@ async function beginOrders(deployment: Deployment, oldClient: Machine, newClient
     async expectKeysKept(): Promise<void> {
       await expectVersion(newest.actorsVersion);
       const answers = [...(await Promise.all(waiting)), await placeWithKey(timeoutMs)];
-      expect(answers).toEqual(Array(3).fill({ ok: true, result: ++count }));
+      expect(answers).toEqual(Array(3).fill({ ok: true, result: keyedCount ?? ++count }));
     },
   };
 }
@@ -127,11 +135,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await expectNoFailure();
   });
 
-  test.for([
-    ['previous', previous],
-    ['intermediate', intermediate],
-    ['oldest supported', oldest],
-  ] as const)(
+  test.for([['previous', previous], ...older.map((release) => [release.name, release] as const)] as const)(
     'no call of an old or a new client fails during rollbacks and an upgrade from the %s release',
     async ([, release], { skip }) => {
       const build = await buildRelease(release);
@@ -186,9 +190,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         });
       await expect.poll(() => deployment.inForce(), soon).toEqual(after);
       await orders?.expectKeysKept();
-      // Only actors without `version` have a format that the previous release lacks.
-      const rollback = orders === undefined ? `possible, to Quorate ${previous.name}` : 'only from a backup';
-      await expect.poll(() => deployment.rollback(), soon).toMatch(rollback);
+      await expect.poll(() => deployment.rollback(), soon).toMatch('only from a backup');
       console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
 
       // A client of the previous release can also start after the upgrade.

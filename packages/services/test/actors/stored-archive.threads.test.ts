@@ -41,16 +41,20 @@ test('a backup of 0.4.0 has its collections, timers and stuck messages', async (
   await expectWholeAfterWrite(() => Cluster.start({ nodes: 1, stateMachines, storage }));
 });
 
-test('stored idempotency keys still recognize their calls', async ({ onTestFinished }) => {
-  const storage = { directory: new Children(onTestFinished).folder };
-  cpSync(join(stored, 'archive-keys'), storage.directory, { recursive: true });
-  await using cluster = await Cluster.start({ stateMachines, storage });
-  await using archives = await openArchives(cluster);
-  for (const part of ['snapshot', 'log']) {
-    const removed = archives.at('removed', { ...patient, idempotencyKey: part });
-    const note = { part, list: [1.5, -7, null, 'é'], types: [new Map([[1n, new Date(2)]]), Buffer.of(3)] };
-    await expect(removed.note('another')).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
-    expect(await removed.note(note)).toBe(1);
-  }
-  await expectWhole(cluster);
-});
+test.for(['archive-keys', 'archive-0.5.0', 'backup-0.5.0'])(
+  'the idempotency keys in %s still recognize their calls',
+  async (name, { onTestFinished }) => {
+    const storage = { directory: join(new Children(onTestFinished).folder, 'data') };
+    if (name.startsWith('backup')) await Cluster.restore(join(stored, name), storage);
+    else cpSync(join(stored, name), storage.directory, { recursive: true });
+    await using cluster = await Cluster.start({ nodes: 1, stateMachines, storage });
+    await using archives = await openArchives(cluster);
+    for (const part of ['snapshot', 'log']) {
+      const removed = archives.at('removed', { ...patient, idempotencyKey: part });
+      const note = { part, list: [1.5, -7, null, 'é'], types: [new Map([[1n, new Date(2)]]), Buffer.of(3)] };
+      await expect(removed.note('another')).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
+      expect(await removed.note(note)).toBe(1);
+    }
+    await expectWhole(cluster);
+  },
+);
