@@ -176,7 +176,8 @@ export type QueueCommand =
   | readonly [Kind['planTick'], name: string, hash: string, afterMs: number, nextAtMs: number | null];
 
 export type QueueQuery =
-  | readonly ['job', id: string]
+  /** Up to 0.5.0 a replica ignores `wanted`. */
+  | readonly ['job', id: string, wanted?: 'input']
   /** Returns the jobs whose numbers follow `after`. */
   | readonly ['jobs', queue: string | null, state: JobState | null, after: number, limit: number]
   /** Waits until one of the jobs has finished or does not exist. */
@@ -210,6 +211,10 @@ export interface JobView {
   /** 0 for a job that `run` created under the first version. */
   readonly enqueuedAtMs: number;
   readonly finishedAtMs: number | null;
+  /** Of a delayed job. */
+  readonly dueAtMs?: number;
+  /** Only if the query has asked for it, and the job has not completed. */
+  readonly input?: StoredValue;
 }
 
 export interface JobPage {

@@ -31,6 +31,7 @@ import { hashOfJob, QueueClient } from './queue/queue-client.ts';
 import {
   type ChangeJobsOptions,
   type EnqueueOptions,
+  type GetJobOptions,
   type JobInfo,
   type ListJobsOptions,
   type QueueInfo,
@@ -325,7 +326,7 @@ export class Jobs implements AsyncDisposable {
   }
 
   /** Reads a job that was enqueued, or run with an `id`. Resolves with `undefined` if it does not exist or is no longer kept. */
-  get<Out = unknown>(id: string, options: CallOptions = {}): Promise<JobInfo<Out> | undefined> {
+  get<Out = unknown>(id: string, options: GetJobOptions = {}): Promise<JobInfo<Out> | undefined> {
     return this.#queues.get(id, options);
   }
 

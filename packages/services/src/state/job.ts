@@ -64,6 +64,11 @@ export class Job {
     return [this.number, this.terms, this.submitted, this.#lastPosition, this.endsAtMs];
   }
 
+  /** Of a job with an id. Undefined once it has completed, or has failed under the first version. */
+  get input(): StoredValue | undefined {
+    return (this.tasks.get(0) ?? this.record)?.input;
+  }
+
   addResult({ index }: Task, result: StoredValue): void {
     this.addEvent([++this.#lastPosition, index, 'result', result]);
   }

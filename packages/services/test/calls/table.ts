@@ -343,7 +343,7 @@ const jobRows: Record<string, Row> = {
   'Jobs.get': {
     right: 'read',
     given: enqueueDelayed,
-    call: async ({ jobs, id, options }) => (await jobs.get(id, options()))?.id === id,
+    call: async ({ jobs, id, options }) => (await jobs.get(id, options({ input: true })))?.id === id,
   },
   'Jobs.list': {
     right: 'read',

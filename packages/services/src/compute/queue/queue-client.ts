@@ -10,7 +10,7 @@ import { Call } from '../../client/call.ts';
 import type { Lifetime } from '../../client/lifetime.ts';
 import { Outcome } from '../../client/outcome.ts';
 import { callOptionsOf, type ServiceGroup } from '../../client/service-group.ts';
-import { checkFunction, checkName, checkWhole, invalid } from '../../limits.ts';
+import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../../limits.ts';
 import { type Command, commandKind, type Query } from '../../message.ts';
 import {
   awaitedMark,
@@ -51,6 +51,7 @@ import {
   type ChangeJobsOptions,
   durationMsMax,
   type EnqueueOptions,
+  type GetJobOptions,
   type JobInfo,
   type ListJobsOptions,
   type QueueInfo,
@@ -203,10 +204,12 @@ export class QueueClient {
     return this.#root.propose([commandKind.releaseJob, id], options);
   }
 
-  async get<Out>(id: string, options: CallOptions): Promise<JobInfo<Out> | undefined> {
+  async get<Out>(id: string, options: GetJobOptions): Promise<JobInfo<Out> | undefined> {
     checkName('id', id);
-    using call = this.#call(options);
-    const view = await this.#query<JobView | null>(['job', id], call);
+    using call = this.#call(options, allowedOptions.get);
+    const { input = false } = options;
+    checkFlag('input', input);
+    const view = await this.#query<JobView | null>(input ? ['job', id, 'input'] : ['job', id], call);
     return view === null ? undefined : infoOf(view);
   }
 
@@ -400,6 +403,9 @@ export function infoOf<Out>(view: JobView): JobInfo<Out> {
     id,
     queue,
     state,
+    module,
+    input: view.input,
+    dueAtMs: view.dueAtMs,
     attempts,
     progress: progress[0],
     result: state === 'completed' ? view.result : undefined,
@@ -407,6 +413,7 @@ export function infoOf<Out>(view: JobView): JobInfo<Out> {
     enqueuedAtMs,
     finishedAtMs: view.finishedAtMs ?? undefined,
   };
+  withDecoded(info, 'input', 'the job', id);
   withDecoded(info, 'progress', 'the job', id);
   return withDecoded(info, 'result', 'the job', id) as JobInfo<Out>;
 }

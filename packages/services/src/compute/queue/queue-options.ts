@@ -77,11 +77,23 @@ export interface QueueOptions extends CallOptions {
   readonly paused?: boolean;
 }
 
+/** Options for {@link Jobs.get}. */
+export interface GetJobOptions extends CallOptions {
+  /** Whether to read the job's input too, which can take up to 1 MiB. Default: `false`. */
+  readonly input?: boolean;
+}
+
 /** A job, as {@link Jobs.get} and {@link Jobs.list} return it. */
 export interface JobInfo<Out = unknown> {
   readonly id: string;
   readonly queue: string;
   readonly state: JobState;
+  /** The path of the task's module, relative to the app root. */
+  readonly module?: string;
+  /** Set only by {@link Jobs.get} with `input: true`. A completed job no longer has its input. */
+  readonly input?: unknown;
+  /** When a `delayed` job is due, in milliseconds since 1970. */
+  readonly dueAtMs?: number | undefined;
   /** How many attempts have begun. One that its worker handed back does not count. */
   readonly attempts: number;
   /** The latest value that the task has passed to {@link TaskContext.progress}. */
@@ -136,6 +148,7 @@ export const jobOptionNames = [
 export const allowedOptions = {
   enqueue: optionNames(...jobOptionNames, 'id', 'transaction'),
   schedule: optionNames(...jobOptionNames, 'cron', 'timezone', 'everyMs'),
+  get: optionNames('input'),
   list: optionNames('queue', 'state', 'limit'),
   changeAll: optionNames('queue', 'state', 'onProgress'),
   configure: optionNames('concurrency', 'rateLimit', 'paused'),

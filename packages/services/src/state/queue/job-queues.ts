@@ -168,7 +168,7 @@ export class JobQueues {
   query(query: QueueQuery): unknown {
     switch (query[0]) {
       case 'job':
-        return this.#viewOf(query[1]);
+        return query[2] === 'input' ? this.#viewWithInput(query[1]) : this.#viewOf(query[1]);
       case 'jobs':
         return this.#page(query[1], query[2], query[3], query[4]);
       case 'finishedJobs':
@@ -456,6 +456,14 @@ export class JobQueues {
     if (job !== undefined) return this.#viewOfQueued(job);
     const runJob = this.#tasks.withId(id);
     return runJob === undefined ? null : viewOfRunJob(id, runJob);
+  }
+
+  #viewWithInput(id: string): JobView | null {
+    const view = this.#viewOf(id);
+    if (view === null || view.state === 'completed') return view;
+    const job = this.#table.index.withId(id);
+    const input = job === undefined ? this.#tasks.withId(id)?.input : job.value;
+    return input === undefined ? view : { ...view, input };
   }
 
   #viewOfQueued(job: QueuedJob): JobView {

@@ -136,7 +136,8 @@ export function viewOf(job: QueuedJob): JobView {
   const result = state === 'completed' ? job.value : null;
   const finishedAtMs = isFinished(job) ? job.atMs : null;
   const { [termAt.queue]: queue, [termAt.module]: module } = terms;
-  return { id, queue, module, state, attempts, progress, result, failure, enqueuedAtMs, finishedAtMs };
+  const view = { id, queue, module, state, attempts, progress, result, failure, enqueuedAtMs, finishedAtMs };
+  return state === 'delayed' ? { ...view, dueAtMs: job.atMs } : view;
 }
 
 export function* rowsOf(jobs: Iterable<readonly [number, QueuedJob]>): Generator<QueuedJobRow> {

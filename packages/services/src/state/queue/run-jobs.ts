@@ -32,11 +32,9 @@ export function viewOfRunJob(id: string, job: Job): JobView {
 
 /** The same job for the queue table. Undefined if it has failed under the first version, which did not keep its input. */
 export function orderOfRunJob(id: string, job: Job): CheckedOrder | undefined {
-  const task = job.tasks.get(0);
-  const input = task === undefined ? job.record?.input : task.input;
+  const { input, attemptTimeoutMs = 0 } = job;
   if (input === undefined) return undefined;
   const { module, retries, hash } = job.terms;
-  const { attemptTimeoutMs = 0 } = job;
   const terms = [
     defaultQueue,
     module,
