@@ -54,10 +54,10 @@ export type ErrorDetails = Readonly<Record<string, unknown>>;
 
 /**
  * An error that an app may need to handle. Check `code`, or call {@link hasCode}. `details` holds structured data, and
- * `cause` the underlying error.
+ * `cause` the underlying error. For an error with a code of your own, use `defineRejection`.
  * @example
  * ```ts
- * throw new CodedError('ERR_NOT_FOUND', `there is no user ${name}`, { name });
+ * if (error instanceof CodedError) console.error(error.code, error.details);
  * ```
  */
 export class CodedError extends Error {

@@ -3,7 +3,7 @@
  * that can be hashed, and what it throws is reported with the method and the place.
  */
 import { type Clock, CodedError, encodableText, InvariantError, messageOf, placeOf } from '@quorate/core';
-import { codeFoldersOf, placeUrlOf } from '@quorate/core/internal';
+import { codeFoldersOf, isRejection, placeUrlOf } from '@quorate/core/internal';
 import type { Digest, StateMachine, StateMachineDefinition } from '../state-machine.ts';
 import type { AppCode } from './app-code.ts';
 
@@ -144,7 +144,7 @@ function isOwnLine(line: string): boolean {
 
 /**
  * Writes to the log where the state machine throws, with the stack. Each place is written once, for an error may be an
- * ordinary answer to a command, and the caller gets the message each time.
+ * ordinary answer to a command, and the caller gets the message each time. A rejection is known to be such an answer.
  */
 export function tellingOfThrows(
   clock: Pick<Clock, 'nowMs'>,
@@ -155,6 +155,8 @@ export function tellingOfThrows(
   let looksLeft = 0;
   let refilledMs = Number.NEGATIVE_INFINITY;
   return (method, error) => {
+    const hasCaller = method === 'apply' || method === 'query';
+    if (hasCaller && isRejection(error)) return;
     const nowMs = clock.nowMs();
     if (nowMs - refilledMs >= 1_000) [looksLeft, refilledMs] = [looksPerSecondMax, nowMs];
     if (looksLeft === 0 || places.size === placesMax) return;
@@ -166,7 +168,7 @@ export function tellingOfThrows(
       .slice(0, stackLengthMax)
       .split('\n');
     const stack = lines.filter((line) => !isOwnLine(line)).join('\n');
-    const told = method === 'apply' || method === 'query' ? ', and the caller received the error' : '';
+    const told = hasCaller ? ', and the caller received the error' : '';
     // The stack of a handler begins with its name and its actor.
     tell(
       state?.appCode?.isOfActors === true ? stack : `${method}() of the state machine threw${told}: ${stack}`,

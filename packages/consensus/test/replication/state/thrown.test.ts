@@ -5,7 +5,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CodedError, decodeValue } from '@quorate/core';
+import { CodedError, decodeValue, defineRejection } from '@quorate/core';
 import { nodeFileSystem, SnapshotStore } from '@quorate/storage';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { settleFirst, waitFor } from '../../../src/client/waiting-call.ts';
@@ -236,4 +236,12 @@ test('the log is told each place once, with its line, and at most a hundred look
   nowMs = 1_000;
   tell('apply', late);
   expect(lines).toHaveLength(2);
+});
+
+test('a rejection causes a warning only where no caller receives it', () => {
+  const Taken = defineRejection('TAKEN');
+  const lines: string[] = [];
+  const tell = tellingOfThrows({ nowMs: () => 0 }, (line) => lines.push(line));
+  for (const method of ['apply', 'query', 'wake'] as const) tell(method, new Taken('1A is taken'));
+  expect(lines).toEqual([expect.stringMatching(/^wake\(\) .* Rejection: 1A is taken/)]);
 });
