@@ -43,17 +43,24 @@ test('the first result takes precedence over the error of a proposer that has no
   expect(log.apply(lagging)).toEqual(first);
 });
 
-test('a repetition in the same entry, or behind one in flight, runs nothing', () => {
+test('a repetition in the same entry, or behind one in flight, gets the first result and runs nothing', () => {
   const onRun = vi.fn();
   const log = new Log([checkoutOf(onRun)]);
   const entries = [log.prepare(0, keyed('k', 'add'), keyed('k', 'add')), log.prepare(0, keyed('k', 'add'))];
-  expect(entries.flatMap((entry) => log.apply(entry))).toEqual([1, runAgain, runAgain]);
+  expect(entries.flatMap((entry) => log.apply(entry))).toEqual([1, 1, 1]);
   expect(log.run(keyed('k', 'add'), keyed('k', 'add', 1), keyed('k', 'charge'))).toMatchObject([
     1,
     { code: keyReused },
     { code: keyReused },
   ]);
   expect(onRun).toHaveBeenCalledOnce();
+});
+
+test('the repetitions of a call that throws run in the same entry', () => {
+  const log = new Log([checkout]);
+  const [first, ...others] = log.run(...Array(3).fill(keyed('k', 'checkout')));
+  expect(first).not.toBe(runAgain);
+  expect(others).toEqual([first, first]);
 });
 
 test('an entry that is lost gives neither a result nor a conflict', () => {
@@ -114,12 +121,18 @@ test('while the clocks disagree a call succeeds, and its key gets a deadline lat
   expect(kept(log, names(300))).toBe(0);
 });
 
-test('the repeated results of one entry are bounded', () => {
-  const log = new Log([checkout]);
-  const large = keyed('k', 'echo', 'x'.repeat(2 ** 20));
-  log.run(large);
-  expect(log.run(...Array(20).fill(large)).filter((result) => result !== runAgain)).toHaveLength(8);
-});
+test.each(['applied', 'in flight', 'among them'])(
+  'the repeated results of one entry are bounded if the first call is %s',
+  (place) => {
+    const log = new Log([checkout]);
+    const large = keyed('k', 'echo', 'x'.repeat(2 ** 20));
+    if (place === 'applied') log.run(large);
+    const inFlight = place === 'in flight' && log.prepare(0, large);
+    const entry = log.prepare(0, ...Array(12).fill(large));
+    if (inFlight) log.apply(inFlight);
+    expect(log.apply(entry).filter((result) => result !== runAgain)).toHaveLength(8);
+  },
+);
 
 test.each(['0.3.0', '0.4.0'] as const)('the format of %s never runs a call with a key', (release) => {
   const log = new Log([asOf(release, checkout)]);

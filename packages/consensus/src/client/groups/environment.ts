@@ -34,6 +34,8 @@ export interface Environment extends Capabilities {
   untilLoaded?(name: string, options: CallOptions): Promise<void>;
   /** On a store, the default timeout for opening a group, if its data or that of others may still have to be loaded. */
   loadTimeoutMsOf?(name: string): number | undefined;
+  /** The nodes of an opened group that cannot answer, each with its reason. */
+  outagesOf?(name: string): readonly string[];
   /** How far the loading from a store has come, while that delays all calls. */
   loadingNote?(): string | undefined;
   /** Whether members start and fail independently, so that a silent one may still run. Only then is the rest set. */

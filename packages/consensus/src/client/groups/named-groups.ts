@@ -167,6 +167,11 @@ export class NamedGroups {
     return this.#versions.get(this.numberOf(name) ?? 0);
   }
 
+  /** See `Environment.outagesOf`. */
+  outagesOf(name: string): readonly string[] {
+    return this.#parts.client(this.numberOf(name) ?? 0).outages();
+  }
+
   /** See `Environment.versionInForceOf`. */
   async versionInForceOf(name: string, options: CallOptions): Promise<number | undefined> {
     const group = (await this.#list(options)).find((one) => one.name === name);

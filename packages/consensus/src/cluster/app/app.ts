@@ -115,6 +115,7 @@ export class App {
       queryActors: (...given) => this.connection.named.queryActors(...given),
       openedVersionOf: (name) => this.connection.named.openedVersionOf(name),
       loadTimeoutMsOf: (name) => this.connection.named.loadTimeoutMsOf(name),
+      outagesOf: (name) => this.connection.named.outagesOf(name),
       loadingNote: () => host().loadingNote,
       ...(platformOf(clock).loadsHandlersAhead && {
         untilLoaded: (name, options) => this.connection.named.untilLoaded(name, options),

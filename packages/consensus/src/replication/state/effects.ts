@@ -11,6 +11,8 @@ export interface ProposerParts {
   readonly warn: (message: string) => void;
   /** For the effects and the commands of one entry. The log has room for 128 KiB more. */
   readonly bytesMax: number;
+  /** Whether other replicas propose at the same time, as on a store. */
+  readonly hasRivals?: boolean | undefined;
   /**
    * For effects that add data without a client, whom `Admits` could reject. Default: there is always room.
    * @throws CodedError ERR_DISK_FULL, ERR_OVERLOADED
@@ -29,6 +31,8 @@ export type Admits = (adding: readonly boolean[], size: EffectSize) => boolean;
 
 export interface Proposing extends ProposerParts {
   readonly stamp: WallStamp;
+  /** It changes whenever another replica may have led the group in between. */
+  readonly tenure?: number | undefined;
   /** That of the batch. */
   readonly session?: number | undefined;
   /** Undefined if the replica was given its definition and no module. Handlers then run in the calling thread. */
@@ -65,8 +69,9 @@ export function prepared(
     effects,
     handlerThreads: threads,
   }: { effects: EffectUser | undefined; handlerThreads: Proposing['threads'] },
-  { clock, random, warn, bytesMax, requireRoomFor }: ProposerParts,
+  { clock, random, warn, bytesMax, hasRivals, requireRoomFor }: ProposerParts,
   admits: Admits | undefined,
+  tenure: number,
 ): Uint8Array | typeof withdrawn | Promise<Uint8Array | typeof withdrawn> {
   const stamp = stampOf(payload)?.wall;
   if (stamp === undefined || effects === undefined) return payload;
@@ -85,6 +90,8 @@ export function prepared(
     random,
     warn,
     bytesMax,
+    hasRivals,
+    tenure,
     stamp,
     session: batch?.session,
     threads,

@@ -183,7 +183,7 @@ export class EngineReplica {
       leaseClock: (wallClock) => new SharedLeaseClock({ clock, random, state, wallClock, wake }),
       reads: { applyQueue, send: () => undefined, retryAfterMs: 2 * requestMsMax, firstRead: 1 },
       proposals: {
-        proposer: { clock, random, warn: parts.warn, bytesMax: etcdCommandBytesMax },
+        proposer: { clock, random, warn: parts.warn, bytesMax: etcdCommandBytesMax, hasRivals: true },
         upgrade: {
           // No instance can reopen the gate while the quota is exceeded, so commands are rejected instead of held.
           get isHolding() {

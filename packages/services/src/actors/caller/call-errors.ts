@@ -30,13 +30,6 @@ export const othersWentFirst: Delay = {
   retryMs: 0,
 };
 
-export const noLeader: Delay = {
-  code: 'ERR_NO_QUORUM',
-  reason:
-    'the group of the actor has no leader. Check that a majority of the members is running and connected',
-  retryMs: 0,
-};
-
 const stillCatchingUp: Delay = {
   code: 'ERR_OVERLOADED',
   reason: 'a timer of the actor is still making up for the runs that it missed. Try again later',
@@ -80,6 +73,18 @@ export function finalErrorOf(error: unknown): unknown {
   if (!(error instanceof CodedError)) return error;
   const code = publicCodes.get(error.details['code']);
   return code === undefined ? error : new CodedError(code, error.message, {});
+}
+
+/** @param outages the causes that the error of a proposed call lists too */
+export function noLeaderError(outages: readonly string[]): CodedError {
+  const line = 'the call had no effect: the group of the actor has no leader';
+  if (outages.length > 0)
+    return new CodedError('ERR_NO_QUORUM', `${line}: ${outages.join(', ')}`, { outages });
+  return new CodedError(
+    'ERR_NO_QUORUM',
+    `${line}. Check that its store, or a majority of its members, is running and connected`,
+    {},
+  );
 }
 
 export function errorAtDeadline({ code, reason }: Delay): CodedError {

@@ -15,7 +15,7 @@ import {
   delayOf,
   errorAtDeadline,
   finalErrorOf,
-  noLeader,
+  noLeaderError,
   othersWentFirst,
 } from './call-errors.ts';
 import { CallWindow, firstWindow } from './call-window.ts';
@@ -63,16 +63,18 @@ export class CallQueues {
   readonly clock: Clock;
   /** Whether the group has several proposers, which take turns at an actor. See `Contention`. */
   readonly takesTurns: boolean;
+  readonly outages: () => readonly string[];
   /** The calls in all queues. */
   outstanding = 0;
   readonly #queues = new RenewedMap<string, CallQueue>();
   /** It is shared, because a stack trace costs more than a call that succeeds. */
   #fullError: CodedError | undefined;
 
-  constructor(group: CalledGroup, clock: Clock, takesTurns: boolean) {
+  constructor(group: CalledGroup, clock: Clock, takesTurns: boolean, outages: CallQueues['outages']) {
     this.group = group;
     this.clock = clock;
     this.takesTurns = takesTurns;
+    this.outages = outages;
   }
 
   /** @param hasWaited whether a part of the call's time has passed */
@@ -216,7 +218,8 @@ class CallQueue {
   /** A waiting call expires before the proposed ones, so their errors come too late to tell it of an outage. */
   #expire(call: ActorCall): void {
     const hasLeader = this.#all.group.status().leader !== undefined;
-    this.#fail(call, errorAtDeadline(call.ownDelay ?? (hasLeader ? this.#delay : noLeader)));
+    const delay = call.ownDelay ?? (hasLeader ? this.#delay : undefined);
+    this.#fail(call, delay ? errorAtDeadline(delay) : noLeaderError(this.#all.outages()));
   }
 
   #fail(call: ActorCall, error: CodedError): void {

@@ -73,6 +73,8 @@ export interface DraftActor {
   slot: number;
   /** Whether a step was not committed, so that the thread's copy differs from `actor`. */
   hasDiverged: boolean;
+  /** See `Draft.renewTag`. */
+  needsNewTag: boolean;
 }
 
 /** An idempotency key has an answer and a deadline. */
@@ -154,6 +156,7 @@ export class Draft {
       tasks: 0,
       slot: 0,
       hasDiverged: false,
+      needsNewTag: false,
     };
     this.#actors.set(id, added);
     return added;
@@ -205,19 +208,18 @@ export class Draft {
     if (messages.length > 0) this.#send(drafted, messages);
   }
 
-  /** Whether this entry, or one in flight, runs a call with this idempotency key. */
-  isClaimed(id: string, key: string): boolean {
+  /** The size of the result that this entry, or one in flight, stores with an idempotency key. Undefined if none does. */
+  resultBytesOf(id: string, key: string): number | undefined {
     const name = nameOfKey(id, key);
-    return [this.#output, ...this.#parts.inFlight.outputs].some(({ keys }) => keys?.has(name));
-  }
-
-  claim(id: string, key: string): void {
-    this.#output.keys = (this.#output.keys ?? new Set<string>()).add(nameOfKey(id, key));
+    let bytes = this.#output.keys?.get(name);
+    for (const { keys } of this.#parts.inFlight.outputs) bytes ??= keys?.get(name);
+    return bytes;
   }
 
   /** It follows `commit`, which has counted the result. */
   addKey(drafted: DraftActor, added: AddedKey): void {
-    this.claim(drafted.id, added[0]);
+    this.#output.keys ??= new Map();
+    this.#output.keys.set(nameOfKey(drafted.id, added[0]), bytesOf(added[2]));
     drafted.addedKeys ??= [];
     drafted.addedKeys.push(added);
     this.bytes += framingBytes + bytesOf(added[0]) + bytesOf(added[1]);
@@ -232,6 +234,16 @@ export class Draft {
       this.bytes += drafted.bytes;
     }
     drafted.actor = actor;
+  }
+
+  /**
+   * For a run that has read the time. Its actor gets a new tag even if nothing changes, which voids the runs that other
+   * proposers have prepared at an earlier time. An absent actor has no tag to renew.
+   */
+  renewTag(drafted: DraftActor): void {
+    drafted.needsNewTag = true;
+    // A copy, unlike `base` itself, is counted with the patch that repeats its state.
+    if (drafted.actor !== undefined) this.reschedule(drafted, { ...drafted.actor });
   }
 
   /** Sends messages without changing the actor. @throws as `commit` */
@@ -340,9 +352,9 @@ function withKeys(
   return [id, baseTag, state, timers, migrations, traffic, writes, keys];
 }
 
-function isUnchanged({ base, actor, migrations, ownWrites }: DraftActor): boolean {
+function isUnchanged({ base, actor, migrations, ownWrites, needsNewTag }: DraftActor): boolean {
   if (actor === undefined || base === undefined) return actor === base;
-  if (ownWrites !== undefined) return false;
+  if (ownWrites !== undefined || needsNewTag) return false;
   return actor.state === base.state && actor.timers === base.timers && migrations === migrationsOf(base);
 }
 

@@ -13,7 +13,14 @@ import {
 } from '../message.ts';
 import { type Actor, wakeTimeOf } from '../replicated/actor-table.ts';
 import { laneOf } from '../replicated/inbox.ts';
-import { type MessageInput, pushActor, type TurnRequest, taskKind, taskLimits } from '../thread/exchange.ts';
+import {
+  type KeyedInput,
+  type MessageInput,
+  pushActor,
+  type TurnRequest,
+  taskKind,
+  taskLimits,
+} from '../thread/exchange.ts';
 import { entryBytesWanted } from '../turn-size.ts';
 import type { Draft, DraftActor } from './draft.ts';
 import type { EntryParts, EntryTurns } from './entry-turns.ts';
@@ -88,31 +95,26 @@ export class EntryPlan {
       this.#leave(drafted.obstacle, id);
       this.#turns.failCall(task, drafted, [drafted.obstacle, codeTooOld, null]);
     } else if (this.#mayRun(task, drafted)) {
-      if (isKeyed) this.draft.claim(id, call[5]);
-      this.#add(task, drafted, taskKind.call, call[2], call[3]);
+      if (isKeyed)
+        this.#add(task, drafted, taskKind.keyedCall, call[2], [call[5], call[3]] satisfies KeyedInput);
+      else this.#add(task, drafted, taskKind.call, call[2], call[3]);
     }
   }
 
-  /** If not, the call gets the stored answer, or its caller repeats it. */
+  /** If not, the call gets the stored answer, or its caller repeats it. The thread finds repetitions among the tasks. */
   #isFirstWithKey(task: Task, call: KeyedCall, drafted: DraftActor): boolean {
-    const { id, number } = task;
+    const { id } = task;
     const keys = this.#parts.keys();
     if (keys === undefined) {
       this.#turns.postpone(task, keysAwaitUpgrade, { retryMs: upgradeRetryMs, awaitsUpgrade: true });
       return false;
     }
     const answer = keys.get(id, call[5]);
-    // The entry that has claimed the key may be lost. That is known by the time the caller hears of this one.
-    if (answer === undefined) return !this.draft.isClaimed(id, call[5]);
-    // The result is not logged again, but the results of a batch are bounded by the size of its draft.
-    this.draft.bytes += bytesOf(answer.result);
+    const resultBytes = answer === undefined ? this.draft.resultBytesOf(id, call[5]) : bytesOf(answer.result);
+    if (resultBytes === undefined) return true;
     // A change of the actor passes this proposer's turn on (see `Contention`), which a slow handler still needs.
-    this.#turns.logKeyed(
-      number,
-      id,
-      call,
-      this.#parts.slow.occupies(id, call[5]) ? this.draft.peek('') : drafted,
-    );
+    const changed = this.#parts.slow.occupies(id, call[5]) ? this.draft.peek('') : drafted;
+    this.#turns.logRepetition(task, changed, resultBytes);
     return false;
   }
 

@@ -65,18 +65,20 @@ export class EntryTurns {
   readonly adding: boolean[] | undefined;
   readonly #parts: EntryParts;
   readonly #requireRoomFor: Proposing['requireRoomFor'];
+  readonly #hasRivals: boolean;
 
   constructor(
     parts: EntryParts,
     draft: Draft,
     commands: readonly unknown[],
-    { admits, requireRoomFor }: Proposing,
+    { admits, requireRoomFor, hasRivals = false }: Proposing,
   ) {
     this.draft = draft;
     this.logged = commands.map((command) => (isCall(command) ? notRun : command));
     this.adding = admits && commands.map(() => false);
     this.#parts = parts;
     this.#requireRoomFor = requireRoomFor;
+    this.#hasRivals = hasRivals;
   }
 
   /** The steps of an actor have to be passed in order. Those behind a rejected one have built on it, and are discarded. */
@@ -98,11 +100,18 @@ export class EntryTurns {
   failCall({ number, id, call }: Task, drafted: DraftActor, failure: Failure): void {
     this.#logFailure(number, drafted, failure);
     // Another proposer may have stored the key meanwhile, and then its answer takes precedence.
-    if (call?.[0] === actorCommandKind.keyedCall) this.logKeyed(number, id, call, drafted, failure);
+    if (call?.[0] === actorCommandKind.keyedCall) this.#logKeyed(number, id, call, drafted, failure);
+  }
+
+  /** If the entry that adds its key does not count, the replicas find no row, and the caller repeats the call. */
+  logRepetition({ number, id, call }: Task, drafted: DraftActor, resultBytes: number): void {
+    // The result is not logged again, but the results of a batch are bounded by the size of its draft.
+    this.draft.bytes += resultBytes;
+    this.#logKeyed(number, id, call as KeyedCall, drafted);
   }
 
   /** The replicas answer the call from their rows, if the change of `drafted` counts. */
-  logKeyed(
+  #logKeyed(
     number: number,
     id: string,
     { 5: key, 6: fingerprint }: KeyedCall,
@@ -138,6 +147,13 @@ export class EntryTurns {
 
   #commit(task: Task, drafted: DraftActor, step: Step): void {
     const { draft } = this;
+    if (step.kind === stepKind.readTime) return this.#hasRivals ? draft.renewTag(drafted) : undefined;
+    if (step.kind === stepKind.repeated)
+      return this.logRepetition(
+        task,
+        drafted,
+        draft.resultBytesOf(task.id, (task.call as KeyedCall)[5]) ?? 0,
+      );
     if (step.kind === stepKind.threw) return this.#fail(task, drafted, step.detail as Thrown);
     if (step.kind === stepKind.timerFailed) return this.#failTimer(drafted, step.detail as FailedTimer);
     const outcome = outcomeOf(step, drafted.actor);
@@ -174,7 +190,7 @@ export class EntryTurns {
     if (call?.[0] === actorCommandKind.keyedCall) {
       if (adding !== undefined) adding[number] = true;
       draft.addKey(drafted, [call[5], call[6], outcome.result, this.#parts.handlers.idempotencyTtlMs]);
-      return this.logKeyed(number, id, call, drafted);
+      return this.#logKeyed(number, id, call, drafted);
     }
     draft.bytes += callBytes;
     this.logged[number] = [actorCommandKind.call, drafted.index, outcome.result];

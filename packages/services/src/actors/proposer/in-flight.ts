@@ -29,8 +29,8 @@ export interface Output {
   takesMessages: boolean;
   /** By the name of the receiving definition. */
   readonly messages: Map<string, Load>;
-  /** The idempotency keys of the calls that it has run, by `nameOfKey`. */
-  keys: Set<string> | undefined;
+  /** The idempotency keys that it adds, by `nameOfKey`, each with the size of its result. */
+  keys: Map<string, number> | undefined;
 }
 
 export class InFlight {

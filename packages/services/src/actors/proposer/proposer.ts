@@ -173,6 +173,7 @@ export class Proposer implements EffectSource {
       this.#self = 2 + ((random.below(2 ** 32) * 2 ** 20 + stamp.ms * 1_000) % 2 ** 52);
       this.#lastTag = this.#self;
     }
+    if (!proposing.hasRivals && proposing.tenure !== this.#proposing?.tenure) this.#parts.slow.voidOutcomes();
     this.#proposing = proposing;
     this.#lastTag += 1;
     wall.nowMs = Math.max(wall.nowMs, this.#state().wall.nowMs);

@@ -27,8 +27,8 @@ export interface SlowTurn {
   readonly run: Run;
   /** The entry in which it began. Its tag is the ticket of a call. */
   readonly began: EntryFacts;
-  /** Undefined if the handler saw a state that no entry stores. */
-  readonly baseTag: number | undefined;
+  /** Undefined if the handler saw a state that no entry stores, or its outcome is void. */
+  baseTag: number | undefined;
   /** Only for a caller of 0.3.0, which sends no ticket. */
   readonly encodedCall: Uint8Array | undefined;
   /** The entry that has last postponed its task. The task cannot come back before that is applied. */
@@ -144,6 +144,11 @@ export class SlowTurns {
     if (!this.#byActor.has(run.id)) suspect.actors.delete(run.id);
     if (suspect.quickRuns < quickRunsToClear) suspect.quickRuns += 1;
     else this.#suspects.delete(handlerOf(run));
+  }
+
+  /** Another leader may have run these actors at a later time, which their tags do not show. */
+  voidOutcomes(): void {
+    for (const turn of this.#byActor.values()) turn.baseTag = undefined;
   }
 
   /** An entry of this proposer was applied. */

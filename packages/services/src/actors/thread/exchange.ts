@@ -15,13 +15,15 @@ import type { ActorCollections } from './actor-collections.ts';
 import type { BanList } from './ban-list.ts';
 
 /** A task is a call, a message, or the due timers of one actor. The first two also run due timers before they begin. */
-export const taskKind = { call: 0, message: 1, timers: 2 } as const;
+export const taskKind = { call: 0, message: 1, timers: 2, keyedCall: 3 } as const;
 
 /** Each task has four fields: its kind, the index of its actor, the name of its handler, and its input. */
 export const taskFields = 4;
 export const taskLimits = { ...typedLimits, elementsMax: 2 ** 25 };
 
-/** The input of a call is its arguments. */
+/** The input of a call without a key is its arguments. */
+export type KeyedInput = readonly [key: string, args: readonly unknown[]];
+
 export type MessageInput = readonly [
   number: number,
   lane: string,
@@ -59,6 +61,8 @@ export interface RunningActor {
   spentMs: number;
   /** Only if the definition has collections. */
   collections?: ActorCollections;
+  /** The idempotency keys of its calls that have returned. */
+  keys?: Set<string>;
 }
 
 export function pushActor(fields: unknown[], id: string, actor: Actor | undefined, migrations: number): void {
@@ -82,7 +86,17 @@ export function readActors(fields: readonly unknown[]): RunningActor[] {
 }
 
 /** The answer to a task is a series of steps. A call or message without `returned` or `threw` has not run. */
-export const stepKind = { returned: 0, threw: 1, timerRan: 2, timerFailed: 3, warned: 4 } as const;
+export const stepKind = {
+  returned: 0,
+  threw: 1,
+  timerRan: 2,
+  timerFailed: 3,
+  warned: 4,
+  /** It precedes the outcome of a handler that has read `nowMs`. */
+  readTime: 5,
+  /** An earlier call of the request has returned with the same idempotency key. */
+  repeated: 6,
+} as const;
 
 export type Warning = readonly [topic: string, line: string, place?: string | undefined];
 /** `isFinal` is false if the handler could not run. */

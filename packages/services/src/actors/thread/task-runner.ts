@@ -26,6 +26,7 @@ import { type BanList, banOf, type Run } from './ban-list.ts';
 import {
   appPlaceOf,
   failureOf,
+  type KeyedInput,
   type MessageInput,
   pushNote,
   pushOutcome,
@@ -146,11 +147,18 @@ export class TaskRunner implements TurnHost {
     try {
       if (this.#message !== undefined) this.#deliver(id, name, this.#message);
       else if (kind === taskKind.timers) this.#runner.runDueTimers(id, 'clock');
+      else if (kind === taskKind.keyedCall) this.#callOnce(running, name, input as KeyedInput);
       else this.#record(stepKind.returned, this.#runner.run(id, 'method', name, input as unknown[]));
     } catch (error) {
       if (error === runAgain) this.#wasCutShort ||= !this.actorOf(task).collections?.isUnreadable;
       else this.#recordFailure(id, name, error);
     }
+  }
+
+  #callOnce(running: RunningActor, name: string, { 0: key, 1: args }: KeyedInput): void {
+    if (running.keys?.has(key)) return pushNote(this.#steps, this.#task, stepKind.repeated, null);
+    this.#record(stepKind.returned, this.#runner.run(running.id, 'method', name, args));
+    running.keys = (running.keys ?? new Set<string>()).add(key);
   }
 
   #deliver(id: string, name: string, message: MessageInput): void {
@@ -258,6 +266,9 @@ export class TaskRunner implements TurnHost {
       return outcome;
     } finally {
       turn.end();
+      // A timer changes its actor anyway, and a run without an agreed time does not count.
+      if (turn.hasReadTime && kind !== 'timer' && this.isTimeAgreed)
+        pushNote(this.#steps, this.#task, stepKind.readTime, null);
     }
   }
 

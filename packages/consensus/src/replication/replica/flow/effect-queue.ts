@@ -36,6 +36,7 @@ export class EffectQueue<Proposal extends { readonly held: { readonly payload: U
   #isPreparing = false;
   #wakeTimer: Timer | undefined;
   #averageMs = 0;
+  #tenure = 0;
 
   constructor(parts: EffectQueueParts<Proposal>) {
     this.#parts = parts;
@@ -59,6 +60,7 @@ export class EffectQueue<Proposal extends { readonly held: { readonly payload: U
 
   /** @returns the proposals that were waiting, none of which will be appended */
   clear(): Proposal[] {
+    this.#tenure += 1;
     this.#wakeTimer?.cancel();
     this.bytes = 0;
     return this.#waiting.splice(0).flatMap(({ entry }) => entry.proposal ?? []);
@@ -77,7 +79,7 @@ export class EffectQueue<Proposal extends { readonly held: { readonly payload: U
       // The client of an entry that was cleared has had its answer.
       const admitsNow: Admits | undefined =
         admits && ((...growth) => this.#isFirst(entry) && admits(...growth));
-      const payload = prepared(stamped, state, proposer, admitsNow);
+      const payload = prepared(stamped, state, proposer, admitsNow, this.#tenure);
       if (payload instanceof Promise) this.#await(entry, payload);
       else this.#finish(entry, payload);
     }
