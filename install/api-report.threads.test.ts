@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Compares the public declarations with `api-report.txt`, so that a change of shape shows in a diff. */
+/** Compares the shipped declarations with two reports, so that a change of shape shows in a diff. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Extractor, ExtractorConfig } from '@microsoft/api-extractor';
@@ -51,8 +51,49 @@ function extractReport(folder: string): string {
   return declarations.replaceAll(/^ *\/\/.*\n/gm, '');
 }
 
-test('the public declarations match the report, which `npm run api-report` updates', async () => {
+/** Internals that `quorate` still exports, because they were released. */
+function releasedInternals(): string[] {
+  const source = readFileSync(join(root, 'packages/consensus/dist/index.d.ts'), 'utf8');
+  return source.match(/(?<=@deprecated Not meant for apps.*\s+(type )?)(?!type )\b\w+(?=,| \})/g) ?? [];
+}
+
+/** These classes are exported only as types, so no app can call their constructors. */
+const withHiddenConstructor = /^class (WorkloadCluster|WorkloadClient|ScriptedFaults)\b/;
+
+/** The names to which a declaration leads an app. */
+function namesIn(declaration: string): string[] {
+  if (declaration.startsWith('declare namespace ')) {
+    const internals = declaration.startsWith('declare namespace quorate {') ? releasedInternals() : [];
+    return Array.from(declaration.matchAll(/^ {8}(\w+)(?: as (\w+))?/gm)).flatMap(
+      ([, name = '', alias = name]) => (internals.includes(alias) ? [] : [name]),
+    );
+  }
+  const usable = withHiddenConstructor.test(declaration)
+    ? declaration.replace(/constructor\(.*/, '')
+    : declaration;
+  return usable.match(/\b[A-Z]\w*|(?<=typeof )\w+|(?<=\[)\w+(?=\])/g) ?? [];
+}
+
+/** Each declaration goes into exactly one of the two parts. */
+function split(report: string): { forApps: string; internals: string } {
+  const declarations = report.trim().split(/\n\n+/);
+  const names = declarations.map(
+    (one) => /^(?:abstract )?(?:class|interface|type|function|const) (\w+)/.exec(one)?.[1],
+  );
+  // The imports and the namespaces of the entry points have no such name, and are where the search begins.
+  const reached = new Set<string | undefined>([undefined]);
+  for (const name of reached)
+    for (const next of declarations.filter((_, at) => names[at] === name).flatMap(namesIn)) reached.add(next);
+  const part = (isReached: boolean) =>
+    `${declarations.filter((_, at) => reached.has(names[at]) === isReached).join('\n\n')}\n`;
+  return { forApps: part(true), internals: part(false) };
+}
+
+test('the declarations match the reports, which `npm run api-report` updates', async () => {
   const folder = mkdtempSync(join(root, 'install/.api-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  await expect(extractReport(folder)).toMatchFileSnapshot('api-report.txt');
+  const { forApps, internals } = split(extractReport(folder));
+  expect(forApps.match(/^class (Cluster|Replica|NodePages)\b/gm)).toEqual(['class Cluster']);
+  await expect(forApps).toMatchFileSnapshot('api-report.txt');
+  await expect(internals).toMatchFileSnapshot('api-report-internals.txt');
 });
