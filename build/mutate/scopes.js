@@ -92,6 +92,10 @@ export const scopes = {
     tests: ['services/test/actors/pages/tree.test.ts'],
     except: ['sorted map with .* \\(2\\)', 'the keys of collections', 'the fields of a message'],
   },
+  pages: {
+    mutate: ['consensus/src/sql/pages.ts'],
+    tests: ['consensus/test/sql/pages-model.test.ts'],
+  },
   mail: {
     mutate: ['services/src/actors/replicated/{mail,inbox,lanes}.ts'],
     tests: ['services/test/actors/{mail,inbox,send-limits}.test.ts'],
