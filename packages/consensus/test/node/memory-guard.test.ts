@@ -179,3 +179,23 @@ test.each([
   expect(guard.rechecks()).toBe(false);
   expect(guard.shortageAmong([])?.isConfirmed).toBe(isFull);
 });
+
+test.each([
+  ['quick readings', [0, 0, 0], 5],
+  ['one preempted reading', [0, 0, 4], 5],
+  ['slow readings', [2, 2, 2], 100],
+  ['very slow readings', [20, 20, 20], 250],
+])('after %s, of %j ms, the next follows in %i ms', (_, durationsMs, pauseMs) => {
+  let nowMs = 0;
+  const readAtMs: number[] = [];
+  const read = () => {
+    nowMs += durationsMs[readAtMs.push(nowMs) - 1] ?? 0;
+    return { heapBytes: mib, bufferBytes: 0, residentBytes: mib };
+  };
+  const { guard } = guarded(undefined, {
+    clock: { nowMs: () => nowMs, after: (ms, run) => systemClock.after(ms, run) },
+    gauge: { heapLimitBytes: 100 * mib, processLimitBytes: 100 * mib, read, collect: async () => undefined },
+  });
+  for (; readAtMs.length < 4; nowMs++) guard.review();
+  expect(Number(readAtMs[3]) - Number(readAtMs[2])).toBe(pauseMs);
+});
