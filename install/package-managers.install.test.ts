@@ -38,6 +38,7 @@ function tool(specifier: string): Promise<string> {
 
 const managers = {
   npm: { from: [], command: 'npm', add: 'install' },
+  'npm 12': { from: ['npm@12'], command: 'npm', add: 'install' },
   'pnpm 10': { from: ['pnpm@10'], command: 'pnpm', add: 'add' },
   'pnpm 11': { from: ['pnpm@11'], command: 'pnpm', add: 'add' },
   'pnpm 12': { from: ['pnpm@12'], command: 'pnpm', add: 'add' },
@@ -90,9 +91,9 @@ beforeAll(async () => {
 
 const page = readFileSync(join(root, 'docs/start/install.md'), 'utf8');
 
-/** The block of YAML on the install page that contains `text`, with the placeholders filled in. */
+/** The block of settings on the install page that contains `text`, with the placeholders filled in. */
 function settingsOnPage(text: string, url = sources.git): string {
-  const blocks = Array.from(page.matchAll(/^```yaml\n(.*?)^```/gms), ([, block = '']) => block);
+  const blocks = Array.from(page.matchAll(/^```(?:yaml|ini)\n(.*?)^```/gms), ([, block = '']) => block);
   const block = blocks.find((one) => one.includes(text));
   if (block === undefined) throw new Error(`The install page has no settings with ${text}`);
   return block.replace(/(git\+)?https:\/\/example\.com\/quorate\.git/, url).replace('COMMIT', commit);
@@ -102,6 +103,7 @@ function settingsOnPage(text: string, url = sources.git): string {
 async function install(app: App, manager: Manager, source: keyof typeof sources): Promise<void> {
   const { command, add } = managers[manager];
   const fromGit = source === 'git';
+  if (manager === 'npm 12' && fromGit) app.write('.npmrc', settingsOnPage('allow-git'));
   if (manager === 'pnpm 10' && fromGit)
     app.write('pnpm-workspace.yaml', settingsOnPage('onlyBuiltDependencies'));
   if (manager === 'pnpm 11' || manager === 'pnpm 12')
@@ -135,6 +137,7 @@ async function registrySignsNpm(): Promise<boolean> {
 // A git URL builds with the Node that installs it, so each Node installs with one of the package managers at least.
 describe.each([
   ['npm', 'tarball', 20],
+  ['npm 12', 'tarball', 24],
   ['pnpm 10', 'tarball', 20],
   ['pnpm 11', 'tarball', 22],
   ['pnpm 12', 'tarball', 20],
@@ -142,6 +145,7 @@ describe.each([
   ['Yarn 4', 'tarball', 20],
   ['Bun', 'tarball', 20],
   ['npm', 'git', 24],
+  ['npm 12', 'git', 24],
   ['pnpm 10', 'git', 20],
   ['pnpm 11', 'git', 22],
   ['pnpm 12', 'git', 20],
@@ -226,6 +230,12 @@ describe('the failures that the install page describes', () => {
     const app = await newProject(22, `${manager.replace(' ', '-')}-${source}-not-allowed`, manager);
     await expect(app.run('pnpm', 'add', sources[source])).rejects.toThrow(code);
     expect(page).toContain(code);
+  });
+
+  test('npm 12 rejects a git URL without allow-git', async () => {
+    const app = await newProject(24, 'npm-12-not-allowed', 'npm 12');
+    await expect(app.run('npm', 'install', sources.git)).rejects.toThrow('EALLOWGIT');
+    expect(page).toContain('EALLOWGIT');
   });
 
   test('Yarn 4 rejects a git+file: URL', async () => {

@@ -60,7 +60,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, windows-latest, macos-latest]
-        node: [22, 24]
+        node: [22, 24, 26]
     runs-on: ${{ matrix.os }}
     # Windows and macOS are not supported platforms until they have passed here.
     continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
@@ -93,7 +93,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 24
       - name: Use the npm that package.json names
         run: npm install --global "$(node -p 'require("./package.json").packageManager')"
       - name: Allow the user namespaces that the network tests create

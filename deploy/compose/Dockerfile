@@ -1,5 +1,5 @@
 # The image for compose.yaml and for ../kubernetes. Put the tarball from "npm pack" into this folder first.
-FROM node:22-slim
+FROM node:24-slim
 COPY quorate-*.tgz /tmp/quorate.tgz
 RUN npm install --global --ignore-scripts /tmp/quorate.tgz \
   && rm /tmp/quorate.tgz \

@@ -1,6 +1,7 @@
 /** The body of `/metrics`: the metrics of the cluster, and the verdicts and the free space that alerts need. */
 import { statfs } from 'node:fs/promises';
 import type { Cluster } from '@quorate/consensus';
+import { spaceOf } from '@quorate/consensus/internal';
 import { inTime, systemClock } from '@quorate/core';
 
 export interface Measured {
@@ -36,14 +37,14 @@ export async function metricsText({ cluster, directory, ready, timeoutMs }: Meas
     byNode('entries_behind', 'Entries that a lagging member has yet to apply.', health.entriesBehind),
     byNode('clock_skew_seconds', 'How far a wrong clock is ahead.', health.clockSkewMs, 1_000),
     gauge('ready', 'Whether this member has caught up and votes.', isReady),
-    disk && gauge('disk_size_bytes', 'Size of the file system with the data.', disk.blocks * disk.bsize),
-    disk && gauge('disk_free_bytes', 'Free space on it.', disk.bavail * disk.bsize),
+    disk && gauge('disk_size_bytes', 'Size of the file system with the data.', disk.totalBytes),
+    disk && gauge('disk_free_bytes', 'Free space on it.', disk.freeBytes),
   ].join('');
 }
 
 /** A disk that hangs or fails must not take the other metrics with it. */
 function diskOf(directory: string, withinMs: number) {
-  const asked = statfs(directory).catch(() => undefined);
+  const asked = statfs(directory).then(spaceOf, () => undefined);
   return inTime(systemClock, withinMs, asked, () => undefined);
 }
 

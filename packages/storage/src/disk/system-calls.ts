@@ -36,8 +36,15 @@ export function isSameInode(one: fs.BigIntStats, other: fs.BigIntStats): boolean
   return one.dev === other.dev && one.ino === other.ino;
 }
 
-export function spaceOf({ bsize, blocks, bavail }: fs.StatsFs): DiskSpace {
-  return { totalBytes: bsize * blocks, freeBytes: bsize * bavail };
+/** statfs(2) counts blocks in units of `frsize`, which only newer versions of Node report. */
+export function spaceOf({
+  bsize,
+  frsize,
+  blocks,
+  bavail,
+}: fs.StatsFs & { readonly frsize?: number }): DiskSpace {
+  const blockBytes = frsize || bsize;
+  return { totalBytes: blockBytes * blocks, freeBytes: blockBytes * bavail };
 }
 
 function call<T>(

@@ -44,6 +44,7 @@ const causes: readonly (readonly [RegExp, ErrorCode, advice: string])[] = [
     'ERR_NOT_ALLOWED',
     'check the files that the URL and the options name',
   ],
+  [/^ERR_ACCESS_DENIED /, 'ERR_NOT_ALLOWED', 'the process was started with --permission, so add --allow-net'],
   [/not support SSL/, 'ERR_NOT_ALLOWED', 'turn TLS on in the server, or set sslmode=disable in the URL'],
   [
     /certificate/i,
