@@ -62,11 +62,11 @@ test.each(['strict', 'throw', 'warn-with-error-code'])(
 
 test('what keeps the thread of a disk from starting is told, and the process ends by itself', async () => {
   const source = `
-    process.env.NODE_OPTIONS = '--require=/missing.cjs';
+    process.env.NODE_OPTIONS = '--require=/missing.pnp.cjs';
     await import(${JSON.stringify(programAt('fail-to-start'))});`;
   const flags = ['--input-type=module', '--eval', source, '', temporaryDirectory()];
   const { code, said } = await run(flags);
-  expect(said).toMatch(/^ERR_DISK_FAILED .*: the disk thread exited: .*\/missing\.cjs/);
+  expect(said).toMatch(/^ERR_DISK_FAILED .*: the disk thread exited: .*\/missing\.pnp\.cjs/);
   expect(code).toBe(0);
 });
 

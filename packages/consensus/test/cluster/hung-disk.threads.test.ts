@@ -23,7 +23,7 @@ import {
 
 const stopTimeoutMs = 1_000;
 const timeoutMs = 20_000;
-const heldDiskCalls = fileURLToPath(new URL('./held-disk-calls.cjs', import.meta.url));
+const heldDiskCalls = fileURLToPath(new URL('./held-disk-calls.pnp.cjs', import.meta.url));
 
 beforeEach(() => {
   vi.stubEnv('NODE_OPTIONS', `--require=${heldDiskCalls}`);

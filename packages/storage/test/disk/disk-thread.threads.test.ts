@@ -159,12 +159,20 @@ describe('a file system on a disk thread', () => {
   });
 
   test('takes no message of other code in its thread for a reply', async () => {
-    // Preloaded modules run in every thread, and `node --watch` of later versions posts such messages too.
-    const preload = join(directory, 'preload.cjs');
+    // The loader of Plug'n'Play runs in this thread, and `node --watch` of later versions posts such messages too.
+    const preload = join(directory, '.pnp.cjs');
     await writeFile(preload, "require('node:worker_threads').parentPort.postMessage(['preloaded']);");
     vi.stubEnv('NODE_OPTIONS', `--require ${JSON.stringify(preload)}`);
     onTestFinished(() => void vi.unstubAllEnvs());
-    expect(await start().fileSystem.list(directory)).toEqual(['preload.cjs']);
+    expect(await start().fileSystem.list(directory)).toEqual(['.pnp.cjs']);
+  });
+
+  test("loads no preload of the app, except that of Plug'n'Play", async () => {
+    const preloads = ['agent.cjs', 'an app.pnp.cjs'].map((name) => join(directory, name));
+    for (const path of preloads) await writeFile(path, "require('node:fs').rmSync(__filename);");
+    vi.stubEnv('NODE_OPTIONS', preloads.map((path) => `--require ${JSON.stringify(path)}`).join(' '));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await start().fileSystem.list(directory)).toEqual(['agent.cjs']);
   });
 
   test('a log that gets one append at a time does not wait for the next turn, and one that gets more does', async () => {

@@ -1,6 +1,6 @@
 /**
  * A program whose leader's disk hangs in the kernel. The cluster continues without it, and the program must be able to
- * end. Started with `held-disk-calls.cjs`. Arguments: a directory; `stop` or `exit`, the way in which it ends.
+ * end. Started with `held-disk-calls.pnp.cjs`. Arguments: a directory; `stop` or `exit`, the way in which it ends.
  */
 import { execFileSync } from 'node:child_process';
 import { Cluster } from '@quorate/consensus';

@@ -1,6 +1,8 @@
 /**
  * Loaded into every disk thread before our code. The kernel blocks a write or sync of a file in a node's folder while
  * there is a pipe named `<folder>.held-<call>` beside the folder.
+ *
+ * The file is named like the loader of Plug'n'Play, which is the only preload that a disk thread accepts.
  */
 const fs = require('node:fs');
 
