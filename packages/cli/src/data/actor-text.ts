@@ -1,5 +1,7 @@
 /** How the command line and the console describe durable actors and their messages. */
-import type { ShownActor, ShownMessage } from '@quorate/services/internal';
+
+import type { PendingMessage } from '@quorate/services';
+import type { ShownActor } from '@quorate/services/internal';
 import { whole } from '../short-text.ts';
 import { typedJson } from './typed-json.ts';
 
@@ -16,19 +18,19 @@ export function collectionLines({ collections = [] }: ShownActor): string[] {
   return collections.map(({ name, size }) => `${name}: ${whole(size)} ${size === 1 ? 'entry' : 'entries'}`);
 }
 
-export function senderOf({ from, fromId }: ShownMessage): string {
+export function senderOf({ from, fromId }: PendingMessage): string {
   return from === '' ? `job ${fromId}` : `${from} ${typedJson(fromId)}`;
 }
 
-export function receiverOf({ to, toId }: ShownMessage): string {
+export function receiverOf({ to, toId }: PendingMessage): string {
   return `${to} ${typedJson(toId)}`;
 }
 
-export function callOf({ handler, args }: ShownMessage): string {
+export function callOf({ handler, args }: PendingMessage): string {
   return `${handler}(${args.map(typedJson).join(', ')})`;
 }
 
-export function droppedText(name: string, { number, to, reply }: ShownMessage): string {
+export function droppedText(name: string, { number, to, reply }: PendingMessage): string {
   return [
     `Message ${number} of ${name} is dropped.`,
     ...(to === name ? [] : [`If it was already on its way to ${to}, it may still take effect.`]),

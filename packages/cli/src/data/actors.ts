@@ -2,7 +2,8 @@
 import type { Cluster } from '@quorate/consensus';
 import type { ActorTotals } from '@quorate/consensus/internal';
 import { CodedError, printable } from '@quorate/core';
-import type { ActorInspector, FirstItems, ShownActor, ShownMessage } from '@quorate/services/internal';
+import type { PendingMessage } from '@quorate/services';
+import type { ActorInspector, FirstItems, ShownActor } from '@quorate/services/internal';
 import { type Command, Option } from 'commander';
 import type { Limits } from '../commands/client-command.ts';
 import { counted, field, table, wrapped } from '../layout.ts';
@@ -176,7 +177,7 @@ async function showCollection(
   return [{ ...place, size, entries }, lines];
 }
 
-function showDropped(name: string, message: ShownMessage): Output {
+function showDropped(name: string, message: PendingMessage): Output {
   return [message, [...wrapped(droppedText(name, message)), ...contentLines(message, callOf(message))]];
 }
 
@@ -202,7 +203,7 @@ function actorLines(actor: ShownActor): string[] {
   ];
 }
 
-function messageList(name: string, { items, hasMore }: FirstItems<ShownMessage>): string[] {
+function messageList(name: string, { items, hasMore }: FirstItems<PendingMessage>): string[] {
   const advice = `Fix the cause, or drop a message with: quorate actors ${name} --drop NUMBER`;
   return [
     ...items.flatMap(messageLines),
@@ -211,7 +212,7 @@ function messageList(name: string, { items, hasMore }: FirstItems<ShownMessage>)
   ];
 }
 
-function messageLines(message: ShownMessage): string[] {
+function messageLines(message: PendingMessage): string[] {
   const { number, error, attempts, retryAtMs } = message;
   return [
     '',
@@ -224,7 +225,7 @@ function messageLines(message: ShownMessage): string[] {
   ];
 }
 
-function contentLines(message: ShownMessage, call: string): string[] {
+function contentLines(message: PendingMessage, call: string): string[] {
   return [
     ...field('From', senderOf(message)),
     ...field('To', receiverOf(message)),

@@ -3,6 +3,12 @@ import type { CallOptions } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { entryOf } from '../actors/caller/entries.ts';
 import {
+  type AwaitedJob,
+  type PendingMessage,
+  pendingMessageOf,
+  readPending,
+} from '../actors/caller/pending.ts';
+import {
   type ActorCounts,
   type ActorGroup,
   type ActorQuery,
@@ -10,28 +16,30 @@ import {
   decoded,
   type EntryPage,
   type InspectedActor,
+  type JobOwner,
   type ListedActor,
   type MessageFilter,
-  messageKind,
   type WaitingMessage,
 } from '../actors/message.ts';
 import { boundsOf, type CollectionKey } from '../actors/replicated/pages/collection-keys.ts';
 import { restAfter } from '../actors/writes.ts';
 import { checkName } from '../limits.ts';
+import { outboxNameOf } from '../queue-messages.ts';
 
 export interface ShownActor extends Omit<InspectedActor, 'state'> {
   readonly state: unknown;
 }
 
-export interface ShownMessage extends Omit<WaitingMessage, 'kind' | 'body' | 'context' | 'request'> {
-  readonly kind: 'call' | 'reply';
-  /** What the handler gets after its first parameter. */
-  readonly args: readonly unknown[];
-}
-
 export interface FirstItems<Item> {
   readonly items: readonly Item[];
   readonly hasMore: boolean;
+}
+
+const actorJobId = /^(.+)-[0-9a-z]{8,9}-(\d{1,16})$/;
+
+/** The definition whose actor may have enqueued this job. An app can give such an id to a job of its own too. */
+export function definitionOfJob(jobId: string): string | undefined {
+  return actorJobId.exec(jobId)?.[1];
 }
 
 export class ActorInspector {
@@ -85,25 +93,42 @@ export class ActorInspector {
   }
 
   /** The stuck ones come first, because any number of others may wait behind them. */
-  async messages(limit: number, id?: string): Promise<FirstItems<ShownMessage>> {
+  async messages(limit: number, id?: string): Promise<FirstItems<PendingMessage>> {
     const read = (filter: MessageFilter) =>
       this.#first<WaitingMessage>(limit, (last) =>
         this.#query(['messages', last?.number ?? 0, { ...filter, ...(id && { id }) }]),
       );
     const [stuck, all] = await Promise.all([read({ isStuck: true }), read({})]);
     const byNumber = new Map([...stuck.items, ...all.items].map((message) => [message.number, message]));
-    return { items: [...byNumber.values()].slice(0, limit).map(shown), hasMore: all.hasMore };
+    return { items: [...byNumber.values()].slice(0, limit).map(pendingMessageOf), hasMore: all.hasMore };
+  }
+
+  /** The jobs whose outcome an actor awaits. Undefined if the replica is too old to tell. */
+  async jobs(limit: number, id: string): Promise<FirstItems<AwaitedJob> | undefined> {
+    checkName('id', id);
+    const limits = { jobsMax: limit, messagesMax: 0 };
+    const pending = await readPending((query) => this.#query(query), { name: this.#name, id }, limits);
+    return pending && { items: pending.jobs, hasMore: pending.hasMore };
+  }
+
+  /** The id of the actor that awaits this job. @param jobId one for which `definitionOfJob` gives this definition */
+  async ownerOf(jobId: string): Promise<string | undefined> {
+    const number = Number(actorJobId.exec(jobId)?.[2]);
+    const owner = await this.#query<JobOwner | ActorCounts>(['counts', 'owner', number]);
+    if (!('id' in owner) || jobId !== `${outboxNameOf(this.#name, owner.createdAtMs)}-${number}`)
+      return undefined;
+    return owner.id ?? undefined;
   }
 
   /** @returns the message that was dropped. @throws CodedError ERR_NOT_FOUND */
-  async drop(number: number): Promise<ShownMessage> {
+  async drop(number: number): Promise<PendingMessage> {
     // Looking first also keeps the command out of the log of a definition with `version`, which has no messages.
     const [message] = await this.#query<WaitingMessage[]>(['messages', number - 1]);
     if (
       message?.number === number &&
       (await this.#group.propose([actorCommandKind.dropMessage, number], this.#limits))
     )
-      return shown(message);
+      return pendingMessageOf(message);
     const line = `no message ${number} is waiting in ${this.#name}: it may have been delivered or dropped already`;
     throw new CodedError('ERR_NOT_FOUND', line, { name: this.#name, number });
   }
@@ -124,15 +149,4 @@ export class ActorInspector {
   #query<Answer>(query: ActorQuery): Promise<Answer> {
     return this.#group.query(query, this.#limits) as Promise<Answer>;
   }
-}
-
-function shown({ kind, body, context, request: _, ...rest }: WaitingMessage): ShownMessage {
-  if (kind === messageKind.call) return { ...rest, kind: 'call', args: decoded<unknown[]>(body) ?? [] };
-  const outcome =
-    kind === messageKind.value ? { ok: true, value: decoded(body) } : { ok: false, error: decoded(body) };
-  return {
-    ...rest,
-    kind: 'reply',
-    args: [{ ...outcome, ...(context !== null && { context: decoded(context) }) }],
-  };
 }

@@ -1,11 +1,7 @@
 /** The page for durable actors: all definitions, and the messages and actors of one. */
 import type { Cluster } from '@quorate/consensus';
-import {
-  type ActorInspector,
-  findRunningActors,
-  type ShownActor,
-  type ShownMessage,
-} from '@quorate/services/internal';
+import type { PendingMessage } from '@quorate/services';
+import { type ActorInspector, findRunningActors, type ShownActor } from '@quorate/services/internal';
 import {
   callOf,
   collectionLines,
@@ -99,7 +95,7 @@ async function messageTables(inspector: ActorInspector, name: string, canWrite: 
   ];
 }
 
-function statusOf({ error, attempts }: ShownMessage): string {
+function statusOf({ error, attempts }: PendingMessage): string {
   if (error === null) return 'waiting';
   return `stuck${attempts === 0 ? '' : ` after ${counted(attempts, 'attempt')}`}: ${shortened(error)}`;
 }

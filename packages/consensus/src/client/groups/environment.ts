@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { CodedError } from '@quorate/core';
 import { etcdCommandBytesMax } from '../../format/on-etcd.ts';
+import type { CallMeter } from '../traffic.ts';
 import type { CallOptions } from '../waiting-call.ts';
 import type { Capabilities } from './group-source.ts';
 import type { ActorSource, ServiceActors } from './service-actor.ts';
@@ -19,6 +20,8 @@ export interface Environment extends Capabilities {
     /** Stops virtual time until real work, such as an import, has ended. */
     standStillFor<T>(work: () => Promise<T>): Promise<T>;
   };
+  /** For the metrics of a method of durable actors. */
+  meterOfCalls?(definition: string, method: string): CallMeter;
   /** The URL that this process has for a key of `stateMachines`. */
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */

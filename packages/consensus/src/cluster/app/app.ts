@@ -110,6 +110,7 @@ export class App {
       nonce,
       warn: this.#process.warn,
       process: this.#process,
+      meterOfCalls: (definition, method) => this.traffic.meterOfCalls(definition, method),
       moduleOf: (key) => this.modules.supplied.get(key),
       versionInForceOf: (name, options) => this.connection.named.versionInForceOf(name, options),
       queryActors: (...given) => this.connection.named.queryActors(...given),

@@ -2,6 +2,7 @@
 
 import type { ActorSource } from '../../client/groups/service-actor.ts';
 import type { MetricFamily } from '../../client/groups/service-registry.ts';
+import type { Traffic } from '../../client/traffic.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
 import type { App } from '../app/app.ts';
@@ -12,14 +13,16 @@ import { observerOf } from './observer.ts';
 type Labels = Readonly<Record<string, string>>;
 type Sample = MetricFamily['samples'][number];
 
-/** The metrics of the libraries. These need a quorum, and are left out without one. */
+/** The metrics of the libraries. Most need a quorum, and are left out without one. */
 export async function librariesText(
   cluster: ActorSource,
-  { registry, connection }: App,
+  { registry, connection, traffic }: App,
   options: CallOptions & { readonly timeoutMs: number },
 ): Promise<string> {
   const measures = registry.all('metrics');
-  if (measures.size === 0) return '';
+  // It is read first, because its quantiles cover only the last seconds.
+  const calls = actorCallsText(traffic, cluster.clock.nowMs());
+  if (measures.size === 0) return calls;
   const deadlineMs = cluster.clock.nowMs() + options.timeoutMs;
   const existing = await connection.named.refresh(options).catch(() => []);
   const rest = { ...options, timeoutMs: Math.max(1, deadlineMs - cluster.clock.nowMs()) };
@@ -31,7 +34,19 @@ export async function librariesText(
   return measured
     .flatMap((result) => (result.status === 'fulfilled' ? (result.value ?? []) : []))
     .map(({ name, type, help, samples }) => family(name, type, help, samples))
+    .concat(calls)
     .join('');
+}
+
+function actorCallsText({ actorCalls }: Traffic, nowMs: number): string {
+  const samples = [...actorCalls].flatMap(([definition, byMethod]) =>
+    [...byMethod].flatMap(([method, meter]) => {
+      const calls = meter.read(nowMs);
+      return calls.total === 0 ? [] : summary({ definition, method }, calls);
+    }),
+  );
+  const help = 'Calls of durable actors by this process, including their waits.';
+  return samples.length === 0 ? '' : family('actor_call_duration_seconds', 'summary', help, samples);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The calls of one actor wait here in their order, and only as many are proposed as are likely to run. */
 import type { CallOptions, Group } from '@quorate/consensus';
-import { defaultSessionLimitsOfClient, owned } from '@quorate/consensus/internal';
+import { type CallMeter, defaultSessionLimitsOfClient, owned } from '@quorate/consensus/internal';
 import { type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
 import { abortedBy, pause } from '@quorate/core/internal';
 import { Outcome } from '../../client/outcome.ts';
@@ -37,12 +37,32 @@ export class ActorCall extends Outcome<unknown> {
   ownDelay: Delay | undefined;
   /** Set while it waits. While it is proposed, the session watches its deadline and its signal. */
   stopWaiting: (() => void) | undefined;
+  readonly #timeoutMs: number;
+  readonly #meter: CallMeter | null;
 
-  constructor(command: AnyCall, options: CallOptions, deadlineMs: number) {
+  constructor(
+    command: AnyCall,
+    options: CallOptions,
+    deadlineMs: number,
+    timeoutMs: number,
+    meter: CallMeter | null,
+  ) {
     super();
     this.command = command;
     this.options = options;
     this.deadlineMs = deadlineMs;
+    this.#timeoutMs = timeoutMs;
+    this.#meter = meter;
+  }
+
+  override resolve(value: unknown): void {
+    this.#meter?.(this.deadlineMs - this.#timeoutMs);
+    super.resolve(value);
+  }
+
+  override reject(error: unknown): void {
+    this.#meter?.(this.deadlineMs - this.#timeoutMs);
+    super.reject(error);
   }
 
   /** The last attempt needs time to finish, but a call with a short deadline is retried too. */

@@ -93,7 +93,9 @@ export class LeaderCourier {
   async #deliver(page: OutgoingPage): Promise<boolean> {
     const { name, signal } = this.#host;
     if (this.#wasRejected && (await this.#readBacklog()).isFull) return false;
-    const command = [kind.accept, name, ...page, this.#backlog.stuck];
+    // The page cannot carry them, because the couriers of earlier releases spread it into this command.
+    const traces = this.#host.state().mail.traces.fieldFor(page[1]);
+    const command = [kind.accept, name, ...page, this.#backlog.stuck, ...traces];
     const isAccepted = await this.#callTarget((target) => target.propose(command, { signal }));
     if (isAccepted === undefined) await this.#host.createActors(this.#to);
     this.#wasRejected = isAccepted === false;

@@ -89,7 +89,7 @@ async function relayPage(
   duty: Duty,
   signal: AbortSignal,
 ): Promise<void> {
-  const [createdAtMs, jobs, awaited = [], mover] = await firstPage(group, signal);
+  const [createdAtMs, jobs, awaited = [], mover, traces] = await firstPage(group, signal);
   if (await duty.standsBy(mover, jobs[0]?.[0], signal)) return;
   // A job with an unknown task waits in its queue, where it delays no other and can be cancelled.
   const usesPlaceholders =
@@ -98,9 +98,18 @@ async function relayPage(
     usesPlaceholders && !modules.has(task) ? placeholderOf(name, task) : lookUp('task', task, modules);
   const outbox = outboxNameOf(name, createdAtMs);
   const numbers = jobs.map(([number]) => number);
-  const orders = jobs.map(([number, [input, runAtMs, [queue, task, ...terms]]]): JobOrder => {
+  const orders = jobs.map(([number, [input, runAtMs, [queue, task, ...terms]]], at): JobOrder => {
     const hash = awaited.includes(number) ? awaitedMark : '';
-    return [`${outbox}-${number}`, hash, input, 0, runAtMs, [queue, moduleOf(task), ...terms]];
+    const order = [
+      `${outbox}-${number}`,
+      hash,
+      input,
+      0,
+      runAtMs,
+      [queue, moduleOf(task), ...terms],
+    ] as const;
+    const trace = traces?.[at];
+    return trace ? [...order, trace] : order;
   });
   await queues.enqueueFrom(outbox, numbers, orders, { signal, source: environmentOf(cluster) });
   await group.propose([actorCommandKind.dropRelayed, numbers.at(-1), duty.name], { signal });

@@ -1,7 +1,8 @@
 /** An entry while it is prepared: the actors as its turns have left them, and its size. Discarding it undoes everything. */
 import type { EffectSize } from '@quorate/consensus/internal';
+import { nextHop, traceBytes } from '../../carried-trace.ts';
 import { bytesOf, ownCopyOf } from '../../value.ts';
-import { type Message, runAgain } from '../message.ts';
+import { type AnyCall, type Message, runAgain, traceOfCall } from '../message.ts';
 import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
 import type { Defaults } from '../replicated/defaults.ts';
 import {
@@ -84,6 +85,8 @@ const noWrites: readonly Writes[] = [];
 export class Draft {
   /** An upper bound. */
   bytes = 0;
+  /** The jobs and messages that are committed next continue the trace of this call, or of the message with this number. */
+  cause: AnyCall | number | undefined;
   readonly #parts: DraftParts;
   readonly #actors = new Map<string, DraftActor>();
   readonly #used: DraftActor[] = [];
@@ -203,7 +206,7 @@ export class Draft {
     drafted.actor = actor;
     this.#write(drafted, outcome);
     drafted.migrations = this.#parts.migrations;
-    for (const job of jobs) this.#trafficOf(drafted)[trafficAt.jobs].push(ownCopyOfJob(job));
+    for (const job of jobs) this.#trafficOf(drafted)[trafficAt.jobs].push(this.#traced(ownCopyOfJob(job)));
     this.#output.jobs += jobs.length;
     if (messages.length > 0) this.#send(drafted, messages);
   }
@@ -334,8 +337,20 @@ export class Draft {
   }
 
   #send(drafted: DraftActor, messages: readonly Message[]): void {
-    for (const message of messages) this.#trafficOf(drafted)[trafficAt.sent].push(rowOf(message));
+    for (const message of messages)
+      this.#trafficOf(drafted)[trafficAt.sent].push(this.#traced(rowOf(message)));
     addLoads(this.#output.messages, messages);
+  }
+
+  /** A trace must not make an entry too large, so it is left out of one that is half full. */
+  #traced<Row extends readonly unknown[]>(row: Row): Row {
+    const { cause } = this;
+    const given =
+      typeof cause === 'number' ? this.#parts.state.mail.traces.get(cause) : cause && traceOfCall(cause);
+    const trace = given === undefined ? undefined : nextHop(given);
+    if (trace === undefined || this.bytes > this.#parts.bytesMax / 2) return row;
+    this.bytes += traceBytes;
+    return [...row, trace] as readonly unknown[] as Row;
   }
 
   #trafficOf(drafted: DraftActor): Traffic {

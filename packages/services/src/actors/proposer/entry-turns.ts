@@ -85,6 +85,9 @@ export class EntryTurns {
   commit(task: Task, step: Step): void {
     if (step.kind === stepKind.warned) return this.#parts.warn(...(step.detail as Warning));
     const drafted = this.draft.peek(task.id);
+    // A timer that happens to run first is no part of the task's trace.
+    this.draft.cause =
+      step.kind === stepKind.timerRan ? undefined : (task.call ?? (task.message && task.number));
     if (this.draft.isFull) drafted.hasDiverged = true;
     else if (drafted.hasDiverged) this.#discard(task, drafted, step);
     else {

@@ -2,6 +2,7 @@
 import { NotYet, type WakeContext } from '@quorate/consensus';
 import { builtInKey, type EffectUser, type WallTimeUser, wallTimeKey } from '@quorate/consensus/internal';
 import { integer, text } from '@quorate/core';
+import { withActor } from '../../carried-trace.ts';
 import { nameSchema } from '../../state/queue/queued-job.ts';
 import { fromStored, type StoredValue } from '../../value.ts';
 import type { Handlers } from '../handlers.ts';
@@ -158,6 +159,7 @@ export function createEffectMachine(
             nameSchema(command[2], 'origin'),
             numberedRowsSchema(command[3], 'messages'),
             stuckOf(command[4]),
+            command[5],
           );
         case kind.confirm:
           return mail.confirm(command[1], numberSchema(command[2], 'through'), moverOf(command[3]));
@@ -238,12 +240,16 @@ function storeChange(
   }
   if (traffic === null) return true;
   const [jobs, sent, handled, failed] = traffic;
-  for (const [job, replyTo] of jobs) {
+  for (const [job, replyTo, trace] of jobs) {
     group.enqueue(job, context);
-    if (replyTo !== null) mail.awaitJob(outbox.lastNumber, [id, ...replyTo]);
+    if (trace !== undefined) outbox.traces.set(outbox.lastNumber, withActor(trace, id));
+    if (replyTo !== null) mail.awaitJob(outbox.lastNumber, [id, ...replyTo], trace);
   }
   for (const row of sent) mail.send(row, context);
-  for (const number of handled) mail.inbox.take(number);
+  for (const number of handled) {
+    mail.inbox.take(number);
+    mail.traces.delete(number);
+  }
   for (const [number, error] of failed) mail.inbox.fail(number, error, wall.startMs);
   return true;
 }

@@ -43,7 +43,7 @@ export type CollectionChanges = readonly [
 
 /** The jobs and messages of a change. Incoming messages are named by their numbers. */
 export type Traffic = readonly [
-  jobs: (readonly [job: OutboxJob, replyTo: ReplyTo | null])[],
+  jobs: (readonly [job: OutboxJob, replyTo: ReplyTo | null, trace?: string])[],
   sent: MessageRow[],
   handled: number[],
   failed: (readonly [number: number, error: string])[],

@@ -1,7 +1,17 @@
 /** Answers the queries of operators. They need no code of the app, and do not wait for due timers. */
-import { firstBatch } from '../../state/batch.ts';
-import type { ActorCounts, InspectedActor, Message, MessageFilter, WaitingMessage } from '../message.ts';
-import { type Actors, migrationsOf } from './actor-table.ts';
+import { batchBytesMax, firstBatch, itemBytes } from '../../state/batch.ts';
+import { bytesOf } from '../../value.ts';
+import type {
+  ActorCounts,
+  ActorQuery,
+  InspectedActor,
+  JobOwner,
+  Message,
+  MessageFilter,
+  PendingPage,
+  WaitingMessage,
+} from '../message.ts';
+import { type Actor, type Actors, migrationsOf } from './actor-table.ts';
 import type { Inbox } from './inbox.ts';
 import type { Mail, Outgoing } from './mail.ts';
 import { bytesOfMessage } from './message-queue.ts';
@@ -11,18 +21,21 @@ import { stateToBytes, withoutDictionaries } from './packed-state.ts';
 export function inspectActor(actors: Actors, id: string): InspectedActor | null {
   const actor = actors.get(id);
   if (actor === undefined) return null;
-  const timers = actor.timers.map(([name, atMs, tryAtMs]) => ({
-    name,
-    atMs,
-    retryAtMs: tryAtMs === atMs ? null : tryAtMs,
-  }));
   const collections = (actor.owned ?? []).map(([name, , size]) => ({ name, size }));
   return {
     state: stateToBytes(withoutDictionaries(actor.state)),
     migrations: migrationsOf(actor),
-    timers,
+    timers: timersOf(actor),
     collections,
   };
+}
+
+function timersOf(actor: Actor | undefined): InspectedActor['timers'] {
+  return (actor?.timers ?? []).map(([name, atMs, tryAtMs]) => ({
+    name,
+    atMs,
+    retryAtMs: tryAtMs === atMs ? null : tryAtMs,
+  }));
 }
 
 export function countsOf(actors: Actors, jobs: Outbox, { inbox, outboxes, awaitedJobs }: Mail): ActorCounts {
@@ -40,13 +53,62 @@ export function countsOf(actors: Actors, jobs: Outbox, { inbox, outboxes, awaite
   };
 }
 
+/**
+ * Awaited jobs have no index by actor, so each page looks at one batch of them. New jobs get higher numbers, so the pages
+ * together miss nothing that is pending at the moment of the last one.
+ */
+export function pendingPageOf(
+  actors: Actors,
+  { createdAtMs }: Outbox,
+  mail: Mail,
+  { 2: id, 3: afterJob, 4: jobsMax, 5: messagesMax }: Extract<ActorQuery, { 1: 'pending' }>,
+): PendingPage {
+  const batch = firstBatch(mail.awaitedJobs.range(afterJob + 1), ([, job]) => bytesOf(job?.[2] ?? null));
+  const jobs = batch.flatMap(([number, job]) => (job?.[0] === id ? [[number, job[1]] as const] : []));
+  const next = batch.at(-1)?.[0] ?? afterJob;
+  const [unread] = mail.awaitedJobs.range(next + 1);
+  if (unread !== undefined && jobs.length < jobsMax)
+    return { createdAtMs, jobs, next, timers: [], messages: [], hasMoreMessages: false };
+  return {
+    createdAtMs,
+    jobs,
+    next: null,
+    timers: timersOf(actors.get(id)),
+    ...firstMessages(mail, id, messagesMax),
+  };
+}
+
+function firstMessages(
+  mail: Mail,
+  id: string,
+  limit: number,
+): Pick<PendingPage, 'messages' | 'hasMoreMessages'> {
+  const messages: WaitingMessage[] = [];
+  let bytes = 0;
+  for (const isStuck of limit === 0 ? [] : [true, false])
+    for (const message of allMessagesAfter(mail, 0, { id, isStuck })) {
+      if (!isStuck && message.error !== null) continue;
+      if (messages.length >= limit || bytes >= batchBytesMax) return { messages, hasMoreMessages: true };
+      messages.push(message);
+      bytes += itemBytes + bytesOfMessage(message);
+    }
+  return { messages, hasMoreMessages: false };
+}
+
+export function ownerOf({ createdAtMs }: Outbox, { awaitedJobs }: Mail, job: number): JobOwner {
+  return { createdAtMs, id: awaitedJobs.get(job)?.[0] ?? null };
+}
+
 /** The first page of the messages with numbers above `after`, from the inbox and all outboxes. */
 export function messagesAfter(mail: Mail, after: number, filter: MessageFilter): WaitingMessage[] {
-  const sources = [
+  return firstBatch(allMessagesAfter(mail, after, filter), bytesOfMessage);
+}
+
+function allMessagesAfter(mail: Mail, after: number, filter: MessageFilter): Iterable<WaitingMessage> {
+  return merged([
     incoming(mail.inbox, after, filter),
     ...Array.from(mail.outboxes.values(), (outbox) => outgoing(mail.name, outbox, after, filter)),
-  ];
-  return firstBatch(merged(sources), bytesOfMessage);
+  ]);
 }
 
 function* incoming(inbox: Inbox, after: number, { id, isStuck }: MessageFilter): Generator<WaitingMessage> {

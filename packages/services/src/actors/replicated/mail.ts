@@ -18,6 +18,7 @@ import {
   type OutgoingPage,
   type ReplyBody,
   type ReplyTo,
+  type RowTraces,
 } from '../message.ts';
 import { Inbox, type Retry } from './inbox.ts';
 import {
@@ -30,6 +31,7 @@ import {
   rowOf,
 } from './message-queue.ts';
 import { heapShelves, type Numbered, type Shelves } from './pages/shelves.ts';
+import { Traces } from './traces.ts';
 
 /** Null once the outcome is in the inbox, until the queues have been told so. */
 type AwaitedJob = readonly [id: string, ...ReplyTo] | null;
@@ -61,6 +63,9 @@ export class Mail {
   readonly awaitedJobs: Numbered<AwaitedJob>;
   /** Not replicated: the process that has last delivered the outcome of a job. See `../duty.ts`. */
   settler = '';
+  readonly traces = new Traces();
+  /** Those of the awaited jobs, which their outcomes continue. */
+  readonly #jobTraces = new Traces();
   /** Tells this group from a removed one with the same name. */
   #origin = '';
   readonly #lastByOrigin = new Map<string, number>();
@@ -111,6 +116,7 @@ export class Mail {
   send(row: MessageRow, { notify }: WakeContext): void {
     const number = ++this.lastNumber;
     const to = row[1];
+    this.traces.set(number, row[9]);
     if (to === this.name) return this.inbox.add(number, messageFrom(to, row));
     if (!this.outboxes.has(to)) notify(targetsTopic);
     const message = messageFrom('', row);
@@ -119,14 +125,22 @@ export class Mail {
   }
 
   /** @returns false if there is no room */
-  accept(from: string, origin: string, rows: readonly NumberedRow[], stuck = noLoad): boolean {
-    for (const [number, row] of rows) {
+  accept(
+    from: string,
+    origin: string,
+    rows: readonly NumberedRow[],
+    stuck = noLoad,
+    traces?: RowTraces,
+  ): boolean {
+    for (let at = 0; at < rows.length; at++) {
+      const [number, row] = rows[at] as NumberedRow;
       if (number <= (this.#lastByOrigin.get(origin) ?? 0)) continue;
       if (this.inbox.isFullBeside(stuck)) return false;
       this.#lastByOrigin.set(origin, number);
       const message = messageFrom(from, row);
-      if (message.kind === messageKind.call || this.#admitReply(message))
-        this.inbox.add(++this.lastNumber, message);
+      if (message.kind !== messageKind.call && !this.#admitReply(message)) continue;
+      this.inbox.add(++this.lastNumber, message);
+      this.traces.set(this.lastNumber, traces?.[at]);
     }
     return true;
   }
@@ -142,6 +156,7 @@ export class Mail {
     if (outbox === undefined) return;
     for (const [number] of outbox.range(0, through + 1)) {
       outbox.take(number);
+      this.traces.delete(number);
       outbox.mover = by;
       this.#answeredRequests.delete(number);
     }
@@ -163,6 +178,7 @@ export class Mail {
     const queue = [this.inbox, ...this.outboxes.values()].find((one) => one.has(number));
     if (queue === undefined) return false;
     const message = queue.take(number);
+    this.traces.delete(number);
     const line = 'an operator has dropped the message';
     if (queue instanceof Outgoing) {
       if (queue.load.count === 0) queue.error = null;
@@ -177,7 +193,8 @@ export class Mail {
     return true;
   }
 
-  awaitJob(job: number, awaited: AwaitedJob): void {
+  awaitJob(job: number, awaited: AwaitedJob, trace?: string): void {
+    this.#jobTraces.set(job, trace);
     this.awaitedJobs.set(job, awaited && [awaited[0], awaited[1], ownCopyOf(awaited[2])]);
   }
 
@@ -193,6 +210,8 @@ export class Mail {
       messageFrom('', [`${job}`, this.name, id, kind, handler, body, null, context, 0]),
     );
     this.awaitedJobs.set(job, null);
+    this.traces.set(this.lastNumber, this.#jobTraces.get(job));
+    this.#jobTraces.delete(job);
     return true;
   }
 

@@ -8,6 +8,7 @@ import { firstBatch } from '../../state/batch.ts';
 import { bytesOf, ownCopyOf } from '../../value.ts';
 import type { Load, NumberedJob, OutboxJob, OutboxPage } from '../message.ts';
 import { type Followed, heapShelves, type Numbered, type Shelves } from './pages/shelves.ts';
+import { Traces } from './traces.ts';
 
 /** These limits decide the results of commands, so they never change. */
 const jobsMax = 100_000;
@@ -22,6 +23,7 @@ export class Outbox {
   lastNumber = 0;
   /** Not replicated: the relay that has last removed jobs. See `../duty.ts`. */
   mover = '';
+  readonly traces = new Traces();
   readonly #jobs: Numbered<OutboxJob>;
   readonly #sums: { bytes: number; checksum: number };
 
@@ -75,6 +77,7 @@ export class Outbox {
   dropThrough(last: number, by: string): void {
     for (const [number, job] of this.#jobs.range(0, last + 1)) {
       this.#jobs.delete(number);
+      this.traces.delete(number);
       this.mover = by;
       this.#sums.bytes -= bytesOf(job[0]);
       this.#sums.checksum ^= checksumOf(number, job);

@@ -29,7 +29,7 @@ export const noRows: StoredRows = {
 /** What one wake deletes at most. */
 const sweepBytes = 256 * 1_024;
 /** A row counts for this much more than its key and value. */
-const rowBytes = 64;
+export const rowBytes = 64;
 
 export class Collections {
   readonly #tree: Tree;
