@@ -1,8 +1,6 @@
 /** How values of any size become the short texts of lists and tables. */
 
-const lengthMax = 300;
-
-export function shortened(text: string): string {
+export function shortened(text: string, lengthMax = 300): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}… (${whole(text.length)} characters)`;
 }
 

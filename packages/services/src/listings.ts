@@ -15,7 +15,7 @@ import { decodeManifest, keyPrefix } from './files/manifest.ts';
 import { filesGroupName } from './files/needed-blocks.ts';
 import { holderOf, type ListedLock } from './lock/locks.ts';
 import type { EntryRow, ListedLockRow, Page, Query } from './message.ts';
-import type { JobPage, JobState, QueueView } from './queue-messages.ts';
+import type { JobPage, JobState, JobView, QueueView } from './queue-messages.ts';
 import { hasLayout, openRoot } from './shard/layout.ts';
 import { mergedPages } from './shard/merged-pages.ts';
 import { Shards } from './shard/shards.ts';
@@ -84,6 +84,13 @@ export class Listings {
     const query: Query = ['jobs', queue ?? null, state ?? null, Number(after ?? 0), limit];
     const { jobs, next } = await root.queryIn<JobPage>(call, query);
     return { items: jobs.map((view) => infoOf(view)), next: next?.toString() };
+  }
+
+  /** With its input. */
+  async job(id: string): Promise<JobInfo | undefined> {
+    using call = this.#call();
+    const view = await (await this.#root(call))?.queryIn<JobView | null>(call, ['job', id, 'input']);
+    return view ? infoOf(view) : undefined;
   }
 
   /** The files whose paths begin with the prefix, at any depth. */

@@ -13,6 +13,9 @@ export const totalColumns = [
   ['Unsent jobs', 'waitingJobs'],
 ] as const;
 
+export const jobsUnknownText =
+  'Awaited jobs are not shown, because the leader runs Quorate 0.5.0 or earlier.';
+
 /** Empty collections are not stored. */
 export function collectionLines({ collections = [] }: ShownActor): string[] {
   return collections.map(({ name, size }) => `${name}: ${whole(size)} ${size === 1 ? 'entry' : 'entries'}`);

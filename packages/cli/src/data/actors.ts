@@ -1,18 +1,19 @@
-/** `quorate actors`: the state, collections, timers and messages of durable actors. */
-import type { Cluster } from '@quorate/consensus';
+/** `quorate actors`: the state, collections, timers, messages and jobs of durable actors. */
 import type { ActorTotals } from '@quorate/consensus/internal';
 import { CodedError, printable } from '@quorate/core';
-import type { PendingMessage } from '@quorate/services';
+import type { AwaitedJob, PendingMessage } from '@quorate/services';
 import type { ActorInspector, FirstItems, ShownActor } from '@quorate/services/internal';
 import { type Command, Option } from 'commander';
 import type { Limits } from '../commands/client-command.ts';
 import { counted, field, table, wrapped } from '../layout.ts';
 import { errorText } from '../output.ts';
 import { shortened, timeText } from '../short-text.ts';
+import { withInspector } from './actor-source.ts';
 import {
   callOf,
   collectionLines,
   droppedText,
+  jobsUnknownText,
   receiverOf,
   senderOf,
   totalColumns,
@@ -22,10 +23,13 @@ import {
   type DataFlags,
   type DataSource,
   dataCommand,
+  doWithout,
   parseWhole,
   printEach,
   withData,
 } from './data-command.ts';
+import { type Field, jobData, jobFields, notQueuedText } from './job-text.ts';
+import { withJobsOf } from './jobs.ts';
 import { typedJson } from './typed-json.ts';
 
 interface ActorsFlags extends DataFlags {
@@ -53,13 +57,13 @@ Examples:
 
 export function addActors(program: Command): void {
   dataCommand(program, 'actors')
-    .description('Show durable actors, their collections, timers and messages.')
+    .description('Show durable actors, their data, timers, messages and jobs.')
     .argument('[name]', 'the key of a definition in stateMachines')
     .argument('[id]', 'one of its actors')
     .option('--prefix <text>', 'list only the actors whose ids begin with this')
     .option('--collection <name>', 'list the entries of this collection of the actor')
     .option('--reverse', 'begin with the highest key of the collection')
-    .option('--limit <n>', 'at most this many actors, entries or messages', parseWhole(1), 20)
+    .option('--limit <n>', 'at most this many actors, entries, messages or jobs', parseWhole(1), 20)
     .addOption(
       new Option('--drop <number>', 'drop this waiting message permanently')
         .argParser(parseWhole(1))
@@ -78,29 +82,18 @@ export function addActors(program: Command): void {
           drop === undefined ? 'reads' : 'running',
           async (source, limits) => {
             if (name === undefined) return showDefinitions(source, limits);
+            if (id !== undefined && collection === undefined)
+              return showActor(source, { name, id }, flags, limits);
             return withInspector(source, name, limits, async (inspector) => {
               if (drop !== undefined) return showDropped(name, await inspector.drop(drop));
-              if (id === undefined) return showDefinition(inspector, name, flags);
-              return collection === undefined
-                ? showActor(inspector, name, id, flags)
-                : showCollection(inspector, { name, id, collection }, flags);
+              if (id === undefined || collection === undefined) return showDefinition(inspector, name, flags);
+              return showCollection(inspector, { name, id, collection }, flags);
             });
           },
         );
         await printEach(flags.json === true ? [typedJson(json)] : lines, String);
       },
     );
-}
-
-async function withInspector(
-  source: DataSource,
-  name: string,
-  limits: Limits,
-  show: (inspector: ActorInspector) => Promise<Output>,
-): Promise<Output> {
-  const { findRunningActors, inspectStoredActors } = await import('@quorate/services/internal');
-  if ('stored' in source && source.stored) return inspectStoredActors(source.stored, name, show);
-  return show(await (await findRunningActors(source as Cluster, limits)).inspect(name));
 }
 
 async function showDefinitions(source: DataSource, limits: Limits): Promise<Output> {
@@ -139,21 +132,55 @@ async function showDefinition(
 }
 
 async function showActor(
-  inspector: ActorInspector,
-  name: string,
-  id: string,
+  source: DataSource,
+  { name, id }: { readonly name: string; readonly id: string },
   { limit }: ActorsFlags,
+  limits: Limits,
 ): Promise<Output> {
-  const [actor, messages] = await Promise.all([inspector.actor(id), inspector.messages(limit, id)]);
-  // An actor whose first message is stuck does not exist yet.
-  if (actor === undefined && messages.items.length === 0)
+  // The outcome of a job becomes a message, so in this order it is not missed.
+  const { awaited, actor, messages } = await withInspector(source, name, limits, async (inspector) => ({
+    awaited: await inspector.jobs(limit, id),
+    messages: await inspector.messages(limit, id),
+    actor: await inspector.actor(id),
+  }));
+  // An actor whose first message is stuck does not exist yet, and a removed one still awaits its jobs.
+  if (actor === undefined && messages.items.length === 0 && !awaited?.items.length)
     throw new CodedError('ERR_NOT_FOUND', `${name} has no actor ${typedJson(id)}`, { name, id });
+  const [jobs, jobLines] = awaited
+    ? await showJobs(source, awaited, limits)
+    : [null, ['', ...wrapped(jobsUnknownText)]];
   const lines = [
     ...field('Actor', `${name} ${typedJson(id)}`),
     ...(actor === undefined ? field('State', 'none: the actor does not exist') : actorLines(actor)),
+    ...jobLines,
     ...messageList(name, messages),
   ];
-  return [{ name, id, ...actor, messages }, lines];
+  return [{ name, id, ...actor, messages, jobs }, lines];
+}
+
+async function showJobs(
+  source: DataSource,
+  { items, hasMore }: FirstItems<AwaitedJob>,
+  limits: Limits,
+): Promise<Output> {
+  if (items.length === 0) return [{ items, hasMore }, []];
+  const found = await withJobsOf(source, limits, (jobs) =>
+    Promise.all(items.map(({ id }) => jobs.get(id, { ...limits, input: true }))),
+  ).catch(doWithout('The queues'));
+  const lines = items.flatMap(({ id, reply }, at) => {
+    const job = found?.[at];
+    const fields: Field[] = job
+      ? jobFields(job)
+      : [
+          ['Job', id],
+          ['State', found ? notQueuedText : 'unknown'],
+        ];
+    return ['', ...fields.flatMap((one) => field(...one)), ...field('Reply', reply)];
+  });
+  return [
+    { items: items.map((awaited, at) => ({ ...awaited, ...(found?.[at] && jobData(found[at])) })), hasMore },
+    [...lines, ...(hasMore ? ['', 'There are more jobs: raise --limit.'] : [])],
+  ];
 }
 
 async function showCollection(

@@ -1,7 +1,7 @@
 /** What the commands for keys, locks, files and jobs have in common: where the data is, and how results are printed. */
 
 import type { Cluster, ClusterLogger, ClusterOptions, ConnectOptions } from '@quorate/consensus';
-import { hasCode, onAbort } from '@quorate/core';
+import { hasCode, messageOf, onAbort } from '@quorate/core';
 import type { Kv } from '@quorate/services';
 import type { StoredServices } from '@quorate/services/internal';
 import { type Command, type CommandOptions, InvalidArgumentError } from 'commander';
@@ -136,6 +136,14 @@ export function printEach<T>(
 /** For commands that run until they are interrupted. */
 export function unlessInterrupted(error: unknown): void {
   if (!hasCode(error, 'ERR_ABORTED')) throw error;
+}
+
+/** For a part of the output that comes from another group, which may be down or closed to this client. */
+export function doWithout(part: string): (error: unknown) => undefined {
+  return (error) => {
+    if (hasCode(error, 'ERR_ABORTED')) throw error;
+    process.stderr.write(errorText(`${part} cannot be read: ${messageOf(error)}`));
+  };
 }
 
 export function parseWhole(least: number): (text: string) => number {

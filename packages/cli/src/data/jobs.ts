@@ -5,9 +5,12 @@ import { type Command, Option } from 'commander';
 import type { Limits } from '../commands/client-command.ts';
 import { field, table, wrapped } from '../layout.ts';
 import { print } from '../output.ts';
+import { ownerOfJob } from './actor-source.ts';
 import {
   type DataFlags,
+  type DataSource,
   dataCommand,
+  doWithout,
   emptyServices,
   type Need,
   parseWhole,
@@ -15,6 +18,7 @@ import {
   withData,
   wouldCreate,
 } from './data-command.ts';
+import { jobData, jobFields } from './job-text.ts';
 import { recordJson, typedJson } from './typed-json.ts';
 
 interface ListFlags extends DataFlags {
@@ -65,18 +69,27 @@ export function addJobs(program: Command): void {
       };
       const lineOf = (job: JobInfo): string =>
         flags.json === true
-          ? recordJson(dataOf(job))
+          ? typedJson(jobData(job))
           : [job.id, job.queue, job.state, `${job.attempts}`].map(printable).join('\t');
       return withJobs(flags, 'reads', (opened, limits) =>
         printEach(opened.list({ ...limits, ...wanted }), lineOf),
       );
     });
   dataCommand(jobs, 'get')
-    .description('Show a job, with its result or error.')
+    .description('Show a job, with its input, its result or error, and its actor.')
     .argument('<id>')
     .action(async (id: string, flags: DataFlags) => {
-      const job = await withJobs(flags, 'reads', (opened, limits) => existing(opened, id, limits));
-      await printEach(flags.json === true ? [recordJson(dataOf(job))] : linesOf(job), String);
+      const { job, actor } = await withData(flags, 'reads', async (source, limits) => ({
+        job: await withJobsOf(source, limits, (opened) => existing(opened, id, { ...limits, input: true })),
+        actor: await ownerOfJob(source, id, limits).catch(doWithout('The actor of the job')),
+      }));
+      const fields = jobFields(job);
+      if (actor !== undefined) fields.push(['Actor', `${actor.name} ${typedJson(actor.id)}`]);
+      const lines =
+        flags.json === true
+          ? [recordJson({ ...jobData(job), actor })]
+          : fields.flatMap((one) => field(...one));
+      await printEach(lines, String);
     });
   for (const name of ['retry', 'cancel', 'remove'] as const) {
     const [description] = changes[name];
@@ -137,49 +150,28 @@ function withJobs<Result>(
   need: Need,
   use: (jobs: Jobs, limits: Limits) => Promise<Result>,
 ): Promise<Result> {
-  return withData(flags, need, async (source, limits) => {
-    const { Jobs, servicesGroupName } = await import('@quorate/services');
-    const services = (await wouldCreate(source, servicesGroupName, limits))
-      ? await emptyServices(source)
-      : source;
-    await using jobs = await Jobs.open(services, { ...limits, work: [] });
-    return await use(jobs, limits);
-  });
+  return withData(flags, need, (source, limits) => withJobsOf(source, limits, use));
 }
 
-async function existing(jobs: Jobs, id: string, limits: Limits): Promise<JobInfo> {
-  const job = await jobs.get(id, limits);
+export async function withJobsOf<Result>(
+  source: DataSource,
+  limits: Limits,
+  use: (jobs: Jobs, limits: Limits) => Promise<Result>,
+): Promise<Result> {
+  const { Jobs, servicesGroupName } = await import('@quorate/services');
+  const services = (await wouldCreate(source, servicesGroupName, limits))
+    ? await emptyServices(source)
+    : source;
+  await using jobs = await Jobs.open(services, { ...limits, work: [] });
+  return await use(jobs, limits);
+}
+
+async function existing(
+  jobs: Jobs,
+  id: string,
+  options: Limits & { readonly input?: true },
+): Promise<JobInfo> {
+  const job = await jobs.get(id, options);
   if (job !== undefined) return job;
   throw new CodedError('ERR_NOT_FOUND', `there is no job ${JSON.stringify(id)}`, { id });
-}
-
-/** The error and its causes, outermost first. */
-export function causesOf(error: unknown): { readonly code: unknown; readonly message: string }[] {
-  if (!(error instanceof Error))
-    return error === undefined ? [] : [{ code: undefined, message: typedJson(error) }];
-  return [{ code: (error as { code?: unknown }).code, message: error.message }, ...causesOf(error.cause)];
-}
-
-function dataOf(job: JobInfo): object {
-  const [error, ...causes] = causesOf(job.error).map(({ code, message }) =>
-    code === undefined ? { message } : { code, message },
-  );
-  return { ...job, error: error && { ...error, causes } };
-}
-
-function linesOf(job: JobInfo): string[] {
-  const { id, queue, state, attempts, progress, result, error, enqueuedAtMs, finishedAtMs } = job;
-  return [
-    ...field('Job', id),
-    ...field('Queue', queue),
-    ...field('State', state),
-    ...field('Attempts', `${attempts}`),
-    ...field('Enqueued', new Date(enqueuedAtMs).toISOString()),
-    ...(finishedAtMs === undefined ? [] : field('Finished', new Date(finishedAtMs).toISOString())),
-    ...(progress === undefined || progress === null ? [] : field('Progress', typedJson(progress))),
-    ...(state === 'completed' ? field('Result', typedJson(result ?? null)) : []),
-    ...causesOf(error).flatMap(({ code, message }, at) =>
-      field(at === 0 ? 'Error' : 'Cause', code === undefined ? message : `${code}: ${message}`),
-    ),
-  ];
 }

@@ -48,16 +48,22 @@ export class Lists {
     }, groupsEveryMs);
   }
 
-  /** @param view undefined while the overview is shown */
-  show(view: string | undefined): void {
+  /**
+   * @param view undefined while the overview is shown
+   * @param parameters those of a link to one actor or job
+   */
+  show(view: string | undefined, parameters: URLSearchParams): void {
     this.#view = view;
     this.#filter.reset();
     for (const id of ['tables', 'definition']) byId(id).replaceChildren();
     setText(byId('filter-label'), filterLabels.get(view ?? '') ?? '');
-    this.#restart();
+    this.#parameters = parameters;
+    this.#turnTo([]);
   }
 
   #restart(): void {
+    // The filter leaves the page of one actor or job, so that a link can lead there again.
+    if (location.hash.includes('?')) history.pushState(null, '', `#${this.#view}`);
     const valueIn = (id: string): string => byId<HTMLInputElement>(id).value;
     this.#parameters = new URLSearchParams({
       prefix: valueIn('prefix'),

@@ -19,12 +19,12 @@ function render(): void {
 }
 
 function showView(): void {
-  const wanted = location.hash.slice(1);
+  const [wanted = '', query] = location.hash.slice(1).split('?');
   const list = filterLabels.has(wanted) ? wanted : undefined;
   dataset['view'] = list ?? 'overview';
   for (const link of document.querySelectorAll<HTMLAnchorElement>('nav a'))
     link.ariaCurrent = link.hash === `#${dataset['view']}` ? 'page' : null;
-  lists.show(list);
+  lists.show(list, new URLSearchParams(query));
   render();
 }
 

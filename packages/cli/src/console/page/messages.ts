@@ -17,10 +17,20 @@ export interface Button {
   readonly isPressed?: boolean;
 }
 
+/** Leads to one actor or job. */
+export type Link =
+  | { readonly view: 'actors'; readonly definition: string; readonly id: string }
+  | { readonly view: 'jobs'; readonly id: string };
+
 export interface Table {
   readonly title: string;
   readonly columns: readonly { readonly name: string; readonly kind?: 'code' | 'number' }[];
-  readonly rows: readonly { readonly cells: readonly string[]; readonly buttons?: readonly Button[] }[];
+  readonly rows: readonly {
+    readonly cells: readonly string[];
+    /** By the index of their cell. */
+    readonly links?: Readonly<Record<number, Link>>;
+    readonly buttons?: readonly Button[];
+  }[];
 }
 
 /** The answer to a GET of `list/NAME`. */

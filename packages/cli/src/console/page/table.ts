@@ -1,7 +1,7 @@
 /** Shows a table that the server has filled. */
 import { renderButtons } from './actions.ts';
 import { element, renderEach, setText } from './dom.ts';
-import type { Table } from './messages.ts';
+import type { Link, Table } from './messages.ts';
 
 export function createTable(): HTMLElement {
   const table = element('table', '', element('thead', '', element('tr')), element('tbody'));
@@ -33,7 +33,7 @@ export function renderTable(panel: HTMLElement, { title, columns, rows }: Table)
     part('tbody'),
     rows,
     () => element('tr'),
-    (row, { cells, buttons = [] }) =>
+    (row, { cells, links, buttons = [] }) =>
       renderEach(
         row,
         all,
@@ -42,8 +42,21 @@ export function renderTable(panel: HTMLElement, { title, columns, rows }: Table)
           if (cell.className !== kind) cell.replaceChildren();
           cell.className = kind;
           if (kind === 'buttons') renderButtons(cell, buttons, cells[0]);
-          else setText(cell, cells[at] ?? '');
+          else renderCell(cell, cells[at] ?? '', links?.[at]);
         },
       ),
   );
+}
+
+function renderCell(cell: HTMLElement, text: string, link: Link | undefined): void {
+  const anchor = cell.querySelector('a');
+  if (link === undefined) {
+    anchor?.remove();
+    return setText(cell, text);
+  }
+  const { view, ...parameters } = link;
+  const shown = anchor ?? element('a');
+  shown.href = `#${view}?${new URLSearchParams(parameters)}`;
+  setText(shown, text);
+  if (anchor === null) cell.replaceChildren(shown);
 }

@@ -1,10 +1,10 @@
-/** The page for durable actors: all definitions, and the messages and actors of one. */
-import type { Cluster } from '@quorate/consensus';
+/** The page for durable actors: all definitions with the messages and actors of one, or one actor with its jobs. */
 import type { PendingMessage } from '@quorate/services';
 import { type ActorInspector, findRunningActors, type ShownActor } from '@quorate/services/internal';
 import {
   callOf,
   collectionLines,
+  jobsUnknownText,
   receiverOf,
   senderOf,
   totalColumns,
@@ -15,12 +15,10 @@ import { counted } from '../../layout.ts';
 import { shortened, timeText, whole } from '../../short-text.ts';
 import type { Listing, Table } from '../page/messages.ts';
 import { code, limit, number } from './columns.ts';
+import { awaitedJobsTable, type PageSource } from './jobs-page.ts';
 
-export async function actorsPage(
-  cluster: Cluster,
-  parameters: URLSearchParams,
-  canWrite: boolean,
-): Promise<Listing> {
+export async function actorsPage(source: PageSource, parameters: URLSearchParams): Promise<Listing> {
+  const { cluster, canWrite } = source;
   const { totals, unread, inspect } = await findRunningActors(cluster, { timeoutMs: 10_000 });
   const ranked = [...totals].sort(([, one], [, other]) => other.stuckMessages - one.stuckMessages);
   const title =
@@ -36,29 +34,64 @@ export async function actorsPage(
   if (name === undefined) return { tables: [definitions], next: undefined };
 
   const inspector = await inspect(name);
+  const choice = { names: [...totals.keys()].sort(), shown: name };
+  const detailsOf = async (id: string): Promise<Table[]> => [
+    ...(await jobTables(source, inspector, id)),
+    ...(await entryTables(inspector, id)),
+  ];
+  const id = parameters.get('id');
+  if (id) {
+    const actor = await actorsTable(inspector, name, [id]);
+    const title = shortened(
+      `Actor ${name} ${typedJson(id)}${actor.rows.length > 0 ? '' : ' does not exist'}`,
+    );
+    const tables = [
+      { ...actor, title },
+      ...(await messageTables(inspector, name, canWrite, id)),
+      ...(await detailsOf(id)),
+    ];
+    return { tables, next: undefined, definitions: choice };
+  }
+
   const prefix = parameters.get('prefix') ?? '';
   const { items, hasMore } = await inspector.actors(prefix, limit, parameters.get('after') ?? undefined);
-  const rows = items.map(async ({ id }) => {
+  const ids = items.map((item) => item.id);
+  const chosen = ids.length === 1 || ids[0] === prefix ? ids[0] : undefined;
+  return {
+    tables: [
+      definitions,
+      ...(await messageTables(inspector, name, canWrite)),
+      await actorsTable(inspector, name, ids),
+      ...(chosen === undefined ? [] : await detailsOf(chosen)),
+    ],
+    next: hasMore ? ids.at(-1) : undefined,
+    definitions: choice,
+  };
+}
+
+async function actorsTable(inspector: ActorInspector, name: string, ids: readonly string[]): Promise<Table> {
+  const rows = ids.map(async (id): Promise<Table['rows']> => {
     const actor = await inspector.actor(id);
     if (actor === undefined) return [];
     const collections = shortened(collectionLines(actor).join('\n'));
-    return [{ cells: [id, shortened(typedJson(actor.state)), collections, timersText(actor)] }];
+    const cells = [id, shortened(typedJson(actor.state)), collections, timersText(actor)];
+    return [{ cells, links: { 0: { view: 'actors', definition: name, id } } }];
   });
-  const actors: Table = {
+  return {
     title: `Actors of ${name}`,
     columns: [code('Id'), code('State'), code('Collections'), code('Timers')],
     rows: (await Promise.all(rows)).flat(),
   };
-  const chosen = items.length === 1 || items[0]?.id === prefix ? items[0]?.id : undefined;
-  const entries = chosen === undefined ? [] : await entryTables(inspector, chosen);
-  return {
-    tables: [definitions, ...(await messageTables(inspector, name, canWrite)), actors, ...entries],
-    next: hasMore ? items.at(-1)?.id : undefined,
-    definitions: { names: [...totals.keys()].sort(), shown: name },
-  };
 }
 
-/** For the actor that the filter names. */
+async function jobTables(source: PageSource, inspector: ActorInspector, id: string): Promise<Table[]> {
+  const awaited = await inspector.jobs(limit, id);
+  if (awaited === undefined) return [{ title: jobsUnknownText, columns: [], rows: [] }];
+  if (awaited.items.length === 0) return [];
+  const title = shortened(`${awaited.hasMore ? `The first ${limit} jobs` : 'Jobs'} that ${id} awaits`);
+  return [await awaitedJobsTable(source, title, awaited.items)];
+}
+
 async function entryTables(inspector: ActorInspector, id: string): Promise<Table[]> {
   const { collections = [] } = (await inspector.actor(id)) ?? {};
   const tables = collections.map(async ({ name }) => {
@@ -74,8 +107,13 @@ async function entryTables(inspector: ActorInspector, id: string): Promise<Table
   return Promise.all(tables);
 }
 
-async function messageTables(inspector: ActorInspector, name: string, canWrite: boolean): Promise<Table[]> {
-  const { items, hasMore } = await inspector.messages(limit);
+async function messageTables(
+  inspector: ActorInspector,
+  name: string,
+  canWrite: boolean,
+  id?: string,
+): Promise<Table[]> {
+  const { items, hasMore } = await inspector.messages(limit, id);
   if (items.length === 0) return [];
   const rows = items.map((message) => {
     const value = `${message.number}`;
@@ -89,7 +127,7 @@ async function messageTables(inspector: ActorInspector, name: string, canWrite: 
       buttons: canWrite ? [drop] : [],
     };
   });
-  const title = `${hasMore ? `The first ${limit} messages` : 'Messages'} of ${name}, stuck ones first`;
+  const title = `${hasMore ? `The first ${limit} messages` : 'Messages'} of ${shortened(id ?? name)}, stuck ones first`;
   return [
     { title, columns: [{ name: 'Message' }, ...['From', 'To', 'Call or reply', 'Status'].map(code)], rows },
   ];

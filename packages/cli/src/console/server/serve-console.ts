@@ -51,7 +51,7 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
       cluster.health({ timeoutMs }),
       groups.refresh(timeoutMs),
     ]);
-    health = { status, problems: problems.slice(0, problemsMax).map(shortened) };
+    health = { status, problems: problems.slice(0, problemsMax).map((problem) => shortened(problem)) };
   }
 
   async function sample(): Promise<void> {
