@@ -6,11 +6,9 @@ import { GroupState } from '../../src/actors/replicated/group-state.ts';
 import { collection, DurableActors, defineDurableActor } from '../../src/index.ts';
 import { asOf } from './releases.ts';
 import { keysOf, runLater, type Shelf, script, shelf } from './shelf.ts';
+import { oneNode, patient, play, url } from './shelf-apps.ts';
 import { storage, type Way, ways } from './ways.ts';
 
-const patient = { timeoutMs: 60_000 };
-const url = new URL('simulated:shelf');
-const oneNode: Way = [['a', { storage, nodes: 1 }]];
 const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);
 
 async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
@@ -21,25 +19,6 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
 
 /** The next key is the size, so a handler that sees wrong rows leaves a gap or loses an entry. */
 const append = ({ collections: { items } }: Shelf): void => items.set(items.size, 'line');
-
-async function start(world: World, way: Way) {
-  const apps = await Promise.all(
-    way.map(async ([name, options]) => {
-      const process = world.machine(name).spawn({ modules: { [url.href]: shelf } });
-      const cluster = await process.start({ ...options, stateMachines: { shelf: url } });
-      const shelves = await DurableActors.open(cluster, 'shelf', shelf, patient);
-      const run = (handler: (actor: Shelf) => unknown, options = patient) =>
-        shelves.at('a', options).run(script(handler));
-      return { name, process, cluster, shelves, run };
-    }),
-  );
-  return { ...(apps[0] ?? expect.unreachable()), apps, world };
-}
-
-function play(way: Way, story: (app: Awaited<ReturnType<typeof start>>) => Promise<void>) {
-  const world = new World({ seed: 1 });
-  return world.complete('the story', start(world, way).then(story), 300_000).finally(() => world.end());
-}
 
 test.for(
   Object.entries<Way>({

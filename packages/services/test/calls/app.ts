@@ -62,7 +62,9 @@ const journal = defineStateMachine({ version: 1 }, () => {
 export const box = defineDurableActor({
   state: { value: false as Value | false },
   collections: { values: collection<string, Value>() },
+  timers: { open: () => undefined },
   methods: {
+    openLater: ({ setTimer }) => setTimer('open', Date.UTC(2100, 0)),
     keep({ state, collections }, value: Value) {
       state.value = value;
       collections.values.set(value.id, value);

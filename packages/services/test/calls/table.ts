@@ -535,6 +535,17 @@ const actorRows: Record<string, Row> = {
     given: fillBox,
     call: async ({ boxes, id, options }) => (await boxes.get(id, options()))?.value,
   },
+  'DurableActors.read': {
+    right: 'read',
+    given: fillBox,
+    call: async ({ boxes, id, options }) =>
+      (await boxes.read(id, { values: { limit: 1 } }, options()))?.collections.values.entries[0]?.[1],
+  },
+  'DurableActors.pending': {
+    right: 'read',
+    given: ({ boxes, id }) => boxes.at(id).openLater(),
+    call: async ({ boxes, id, options }) => (await boxes.pending(id, options())).timers[0]?.name === 'open',
+  },
   'DurableActors.list': {
     right: 'read',
     given: fillBox,

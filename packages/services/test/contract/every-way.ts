@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster, type ClusterOptions, type ConnectOptions } from '@quorate/consensus';
-import { AvailableKv, DurableActors, Files, Jobs, Kv, Names } from '@quorate/services';
+import { AvailableKv, type Collection, DurableActors, Files, Jobs, Kv, Names } from '@quorate/services';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { accountModule, openAccounts } from '../actors/open-accounts.ts';
 import type { Deploy } from '../auctions/closing-auctions.ts';
@@ -24,6 +24,7 @@ const stateMachine = new URL('ledger.mjs', machines);
 const stateMachines = {
   tens: new URL('ledger-upgraded.mjs', machines),
   notebook: new URL('../actors/notebook.mjs', import.meta.url),
+  journal: new URL('../actors/journal.mjs', import.meta.url),
   left: accountModule,
   right: accountModule,
 };
@@ -128,6 +129,40 @@ export function testContract(deploy: Deploy): void {
     expect(await replies()).toContainEqual({ ok: true, value: ['done', expect.any(String)], context: 'job' });
     for (const value of values)
       expect(await replies()).toContainEqual({ ok: true, value, context: 'noteAndEcho' });
+  });
+
+  test('read and pending show what another process has just done to an actor', async () => {
+    const { default: journal } = await import(stateMachines.journal.href);
+    type Methods = Record<'append' | 'closeAt', (actor: unknown, value: unknown) => void>;
+    type Lines = { lines: Collection<number, unknown> };
+    await using jobs = await Jobs.open(first, { ...patient, work: [] });
+    await using writer = await DurableActors.open<unknown, Methods>(first, 'journal', journal, {
+      ...patient,
+      jobs,
+    });
+    await using reader = await DurableActors.open<unknown, Methods, Lines>(
+      caller,
+      'journal',
+      journal,
+      patient,
+    );
+    for (const [at, value] of values.entries()) {
+      await writer.at('a', patient).append(value);
+      assert.deepEqual(await reader.read('a', { lines: { reverse: true, limit: 1 } }, patient), {
+        state: { count: at + 1 },
+        collections: { lines: { entries: [[at + 1, value]], hasMore: at > 0, size: at + 1 } },
+      });
+    }
+    const atMs = Date.UTC(2100, 0);
+    await writer.at('a', patient).closeAt(atMs);
+    const pending = await reader.pending('a', patient);
+    expect(pending).toMatchObject({ timers: [{ name: 'close', atMs }], jobs: [{ reply: 'reported' }] });
+    await expect
+      .poll(() => jobs.get(pending.jobs[0]?.id ?? '', patient), { timeout: patient.timeoutMs })
+      .toMatchObject({ state: 'delayed', dueAtMs: atMs });
+    expect(await first.prometheus()).toContain(
+      `quorate_actor_call_duration_seconds_count{definition="journal",method="append"} ${values.length}\n`,
+    );
   });
 
   test('a key ends with its lease or its time to live', async () => {
