@@ -75,7 +75,7 @@ class Model {
     }
     await this.#complete(this.#writingOut);
     for (const image of this.#images.keys()) await this.#readImage(image);
-    await this.#complete(this.#pages.close());
+    await this.#close();
     expect(this.#faults).toEqual([]);
   }
 
@@ -126,9 +126,23 @@ class Model {
     if (this.#random.chance(0.8)) return;
     // The image arrives as a peer's snapshot would, and replaces the pages.
     await this.#complete(this.#writingOut);
-    await this.#complete(this.#pages.close());
-    await this.#restore(saved, this.#random.chance(0.5) ? this.#folder : undefined);
+    await this.#close();
+    const folder = this.#random.chance(0.5) ? this.#folder : undefined;
+    await this.#restore(saved, folder);
+    // A snapshot may refer to the new file at once, so all its pages have to be durable.
+    const syncedPages = this.#temporaryFiles().map((path) => this.#disk.syncedImage(path).length / pageBytes);
+    expect(syncedPages).toEqual(folder === undefined ? [] : [saved.content.length]);
     this.#maySpill = true;
+  }
+
+  async #close(): Promise<void> {
+    await this.#complete(this.#pages.close());
+    await this.#complete(this.#folder.removeAbandoned());
+    expect(this.#temporaryFiles()).toEqual([]);
+  }
+
+  #temporaryFiles(): string[] {
+    return this.#disk.paths().filter((path) => path.endsWith('.tmp'));
   }
 
   #beginToWriteOut(): void {
