@@ -56,7 +56,8 @@ export async function startNodes(starting: Starting, options: CheckedOptions): P
     setHost(host);
     await host.join(options.startTimeoutMs);
     await reachOthers(starting, host);
-    if (host.here.length === 0) warnGuestOfAlgorithm(app, host.identity.algorithm, options.algorithm);
+    if (host.here.length === 0 && options.omitted?.includes('algorithm') !== true)
+      warnGuestOfAlgorithm(app, host.identity.algorithm, options.algorithm);
   } else {
     const locked = await lockStorage(options, app);
     const host = await LocalNodes.start({ app, locked, options, emit: app.emit, isDownHeard });

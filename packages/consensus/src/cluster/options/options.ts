@@ -141,11 +141,16 @@ export interface ClusterOptions extends NetworkOptions {
   readonly signal?: AbortSignal;
 }
 
+const storedSettings = ['algorithm', 'acceptQuorum', 'nodes', 'groups'] as const;
+export type StoredSetting = (typeof storedSettings)[number];
+
 /**
  * The options after the checks: a copy with absolute paths, because the app may change its objects and its working
  * directory before the next node starts.
  */
 export interface CheckedOptions {
+  /** The stored settings that the app has not passed. Their defaults count only for a new cluster. */
+  readonly omitted?: readonly StoredSetting[];
   readonly algorithm: string;
   /** The URLs by key. */
   readonly protocols?: ReadonlyMap<string, string>;
@@ -227,6 +232,7 @@ export function checkOptions(options: ClusterOptions): CheckedOptions {
   // Further numbered groups would have nothing to run.
   const hasMachine = options.stateMachine !== undefined || groups > 1;
   return {
+    omitted: storedSettings.filter((name) => options[name] === undefined),
     algorithm,
     protocols,
     acceptQuorum: checkAcceptQuorum(options.acceptQuorum, { algorithm, members }),

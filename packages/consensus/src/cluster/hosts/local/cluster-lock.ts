@@ -22,7 +22,7 @@ import {
   withdrawIdentity,
 } from '../../membership/cluster-directory.ts';
 import type { CheckedNetwork } from '../../options/network-options.ts';
-import type { CheckedOptions } from '../../options/options.ts';
+import type { CheckedOptions, StoredSetting } from '../../options/options.ts';
 import { foundOrJoin } from '../machines/founder.ts';
 
 type LockingApp = Pick<App, 'runtime' | 'stopped' | 'emit'>;
@@ -93,13 +93,14 @@ export async function lockStorage(options: CheckedOptions, app: LockingApp): Pro
             ),
             isNew: false,
           };
+    const isGiven = (name: StoredSetting): boolean => options.omitted?.includes(name) !== true;
+    const wantsSwap = isGiven('algorithm') && identity.algorithm !== wanted.algorithm;
     const isDifferent =
-      identity.algorithm !== wanted.algorithm ||
-      identity.acceptQuorum !== wanted.acceptQuorum ||
-      !isOn(identity, wanted.members) ||
-      identity.groups !== wanted.groups;
-    const advice =
-      identity.algorithm === wanted.algorithm ? '' : `. ${swapAdvice(identity.algorithm, wanted.algorithm)}`;
+      wantsSwap ||
+      (isGiven('acceptQuorum') && identity.acceptQuorum !== wanted.acceptQuorum) ||
+      (isGiven('nodes') && !isOn(identity, wanted.members)) ||
+      (isGiven('groups') && identity.groups !== wanted.groups);
+    const advice = wantsSwap ? `. ${swapAdvice(identity.algorithm, wanted.algorithm)}` : '';
     if (isDifferent)
       warnings.push(
         `the directory holds a cluster of ${saidOf(identity)}: the stored settings take precedence over the options${advice}`,
