@@ -96,13 +96,22 @@ const sql: Open = async (cluster) => {
   return async () => Number((await db.run(update, [], patient)).rows[0]);
 };
 
+test.each([
+  ['pages', sql],
+  ['the heap', actors],
+])('on a disk, a small built-in state in %s replays only a fraction of a second', async (_, open) => {
+  const app = new App(ways['one process']);
+  await app.live(open, [18, 1]);
+  expect(app.workedMs).toBeLessThan(700);
+});
+
 describe.each(Object.entries<Way>(ways))('%s', (_, way) => {
   test.each([
     ['SQL', sql, [70, 1]],
     ['actors with a version', actors, [70, 1]],
     ['actors in processes that crash often', actors, [15, 15, 15, 15, 15, 1]],
     ['a state machine without a digest', own, [170, 1]],
-  ])('a start replays about two seconds of %s', async (_kind, open, lives) => {
+  ])('a start replays at most about two seconds of %s', async (_kind, open, lives) => {
     const app = new App(way);
     await app.live(open, lives);
     expect(app.workedMs).toBeLessThan(3_000);

@@ -5,6 +5,7 @@
 import { hasCode, invariant, messageOf, type Timer } from '@quorate/core';
 import type { SnapshotMeta, SnapshotPosition } from '@quorate/storage';
 import type { LogIndex } from '../../../protocols/protocol.ts';
+import { replayMsPerByte, shortReplayMs } from '../../state/replay-time.ts';
 import type { SnapshotKeeperOptions } from '../snapshots/snapshot-keeper.ts';
 import { SnapshotPace } from '../snapshots/snapshot-pace.ts';
 import { pageFileOf, type SnapshotPlace, saveSnapshot } from '../snapshots/state-file.ts';
@@ -171,7 +172,7 @@ export class PagedKeeper implements PagedGroup {
     const nodeLoad = this.#node.unsavedBytes / this.#budgetBytes;
     const isFull = load >= fullLoad || (load > 0 && nodeLoad >= nodeFullLoad);
     const isNeeded = this.#isWanted || state.isSnapshotOutdated || state.pages?.hasSecondCopy === true;
-    if ((load >= 1 || isFull || isNeeded || this.#isShortOfDisk || state.isSlowToReplay) && this.canSave)
+    if ((load >= 1 || isFull || isNeeded || this.#isShortOfDisk || this.#isDueByTime) && this.canSave)
       this.save();
     else if (nodeLoad >= nodeDueLoad) this.#node.saveLargest();
     this.#hold(isFull && (this.#isWriting || this.#retry !== undefined) && this.#place !== undefined);
@@ -231,6 +232,13 @@ export class PagedKeeper implements PagedGroup {
     if (disk === undefined) return false;
     if (this.#savedPageBytes > Math.max(budgetBytesMin, disk.growthBytes)) return true;
     return (state.pages?.unmergedBytes ?? 0) > Math.max(budgetBytesMin, disk.growthBytes / 4);
+  }
+
+  /** Rows that wait on the heap are in no page yet, so the last save also serves as an estimate. */
+  get #isDueByTime(): boolean {
+    const { state } = this.#options;
+    const bytes = Math.max(this.#savedPageBytes, state.pages?.unmergedBytes ?? 0);
+    return state.isSlowToReplay || state.unsavedMs > Math.max(shortReplayMs, replayMsPerByte * bytes);
   }
 
   get #place(): SnapshotPlace | undefined {

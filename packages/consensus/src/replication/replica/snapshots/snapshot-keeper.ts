@@ -10,7 +10,7 @@
 import type { Clock } from '@quorate/core';
 import type { LogRecord, SnapshotMeta, SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import type { LogIndex } from '../../../protocols/protocol.ts';
-import { isDueByTime, slowReplayMs } from '../../state/replay-time.ts';
+import { isDueByTime, replayMsPerByte, shortReplayMs, slowReplayMs } from '../../state/replay-time.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { StateSnapshot } from '../../state/state-bytes.ts';
 import type { NodeBudgets } from '../node-budgets.ts';
@@ -69,9 +69,6 @@ const commandsPerEntry = 32;
 const manyCommandsMin = 2 ** 19;
 /** A snapshot for many commands adds at most this share to what the log has written for them. */
 const manyCommandsShareMax = 1 / 8;
-
-/** A snapshot for slow commands has to save several times as long as it takes to write. */
-const replayMsPerByte = 200 / 2 ** 20;
 
 /** A small state is saved after this share of `everyBytes`, but not before these bytes. */
 const smallStateShare = 1 / 16;
@@ -236,7 +233,8 @@ export class SnapshotKeeper {
       this.#bytesSince >= everyBytes ||
       this.#isDueEarly(2 * everyBytes) ||
       this.#isDueByCommands() ||
-      (state.unsavedMs > slowReplayMs && this.#isDueByTime());
+      // A small snapshot of the app's own state machine is also restored, which is too costly to do often.
+      (state.unsavedMs > (state.skipsTrials ? shortReplayMs : slowReplayMs) && this.#isDueByTime());
     // A comparison that began at the start has not seen a whole log yet.
     if (isLogFull && this.#begunAt > 0) state.trials.conclude();
     this.#actOnTrial();
