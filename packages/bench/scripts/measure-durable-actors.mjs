@@ -37,7 +37,8 @@ export default services.defineDurableActor({
 async function costOf(count, inFlight, call) {
   const read = () => {
     const { user, system } = process.cpuUsage();
-    return [user + system, Number(/^write_bytes: (\d+)/m.exec(readFileSync('/proc/self/io', 'utf8'))[1])];
+    // `write_bytes` would count a whole folio of the page cache, up to 64 KiB, for each changed page.
+    return [user + system, Number(/^wchar: (\d+)/m.exec(readFileSync('/proc/self/io', 'utf8'))[1])];
   };
   const before = read();
   let next = 0;

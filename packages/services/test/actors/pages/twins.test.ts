@@ -317,6 +317,20 @@ test.for([1, 2])(
   },
 );
 
+test('an actor gets a slot only at its second change within a generation', () => {
+  const { pages } = new Stored(new NodeCache(16_384));
+  const shelves = new TreeShelves(pages);
+  const state = new GroupState(shelves);
+  const put = (id: number, value: number) =>
+    state.put(`${id}`, { state: packState(value), timers: [] }, context);
+  const slots = () => [...shelves.tree.range(area.busy, area.busy + beyond)];
+  // The ids of one round fill the cache several times, so the next round finds them forgotten.
+  for (let round = 0; round < 3; round++) for (let id = 0; id < 1_000; id++) put(id, round);
+  expect(slots()).toHaveLength(0);
+  put(999, 3);
+  expect(slots()).toHaveLength(1);
+});
+
 test('a removal also erases the copies of a state in the slots that release 0.4.0 has deleted', () => {
   const { pages } = new Stored(new NodeCache(2 ** 20));
   const shelves = new TreeShelves(pages);

@@ -5,8 +5,8 @@
  * While a young generation fills, the rows of the old one return to their places in the order of their keys. Replicas
  * may differ in all of this, because no result depends on it.
  *
- * Backups copy the pages, so no former version of a row may stay in them. The place of a busy row is therefore current
- * or empty, and an old slot is emptied as soon as its row is elsewhere.
+ * Backups copy the pages, so no former version of a row may stay in them. A row is therefore in its place or in one slot.
+ * Its first change has to touch the place anyway, so only the second moves it to a slot.
  */
 import type { Pages } from '@quorate/consensus/internal';
 import { type Bytes, beyond, textKey, textOf, u32 } from './bytes.ts';
@@ -25,8 +25,8 @@ interface Slot<Row> {
   /** Undefined once the row is deleted or has left the old generation. Then a young slot or the row's own place decides. */
   row: Row | undefined;
   isWritten: boolean;
-  /** What the row's own place holds. */
-  place: 'current' | 'empty' | 'unknown';
+  /** False if unknown: earlier releases leave a copy in the row's own place. */
+  isPlaceEmpty: boolean;
 }
 
 const slotBytes = 100;
@@ -41,6 +41,8 @@ export class BusyRows<Row> {
   #old: Map<string, Slot<Row>>;
   /** Sorted. The first `returned` of them are in their places. */
   #oldIds: readonly string[];
+  /** The rows without a slot that have changed in this generation. */
+  readonly #changedOnce = new Set<string>();
   #mayHaveCopies = true;
 
   constructor(shelves: TreeShelves, format: RowFormat<Row>) {
@@ -77,24 +79,12 @@ export class BusyRows<Row> {
     if (this.#mayHaveCopies) this.#eraseCopies();
     const counts = this.#counts;
     const slot = this.#young.get(id);
-    counts.bytes += this.#format.heapBytesOf(row);
-    if (slot === undefined) {
-      const place = this.#old.get(id)?.place === 'empty' ? 'empty' : 'current';
-      // The page has to change anyway, and a row that changes only once then need not return.
-      if (place === 'current') this.add(id, row);
-      this.#emptyOldSlot(id);
-      const added: Slot<Row> = { number: counts.slots++, row, isWritten: false, place };
-      counts.bytes += slotBytes + id.length;
-      this.#young.set(id, added);
-      // Otherwise the next save would block the thread for all new slots.
-      this.#write(counts.half, id, added);
-    } else {
-      if (slot.row !== undefined) counts.bytes -= this.#format.heapBytesOf(slot.row);
-      if (slot.place !== 'empty') this.#tree.set(placeOf(id), '');
-      slot.place = 'empty';
-      slot.row = row;
-      slot.isWritten = false;
-    }
+    const isFirst = slot === undefined && !this.#changedOnce.delete(id);
+    if (isFirst) counts.bytes += slotBytes + id.length;
+    if (isFirst && !this.#old.has(id)) {
+      this.#changedOnce.add(id);
+      this.add(id, row);
+    } else this.#putInSlot(id, row, slot);
     const share = Math.min(1, counts.bytes / this.#pages.cached.hold(counts.bytes));
     while (counts.returned < share * this.#oldIds.length)
       this.#return(this.#oldIds[counts.returned++] as string);
@@ -108,13 +98,31 @@ export class BusyRows<Row> {
     this.#emptyOldSlot(id);
   }
 
+  #putInSlot(id: string, row: Row, slot: Slot<Row> | undefined): void {
+    const counts = this.#counts;
+    counts.bytes += this.#format.heapBytesOf(row);
+    if ((slot ?? this.#old.get(id))?.isPlaceEmpty !== true) this.#tree.set(placeOf(id), '');
+    if (slot === undefined) {
+      this.#emptyOldSlot(id);
+      const added: Slot<Row> = { number: counts.slots++, row, isWritten: false, isPlaceEmpty: true };
+      this.#young.set(id, added);
+      // Otherwise the next save would block the thread for all new slots.
+      this.#write(counts.half, id, added);
+    } else {
+      if (slot.row !== undefined) counts.bytes -= this.#format.heapBytesOf(slot.row);
+      slot.isPlaceEmpty = true;
+      slot.row = row;
+      slot.isWritten = false;
+    }
+  }
+
   #busy(id: string): Row | undefined {
     return (this.#young.get(id) ?? this.#old.get(id))?.row;
   }
 
   #return(id: string): void {
     const slot = this.#old.get(id);
-    if (slot?.row !== undefined && slot.place !== 'current') this.add(id, slot.row);
+    if (slot?.row !== undefined) this.add(id, slot.row);
     this.#emptyOldSlot(id);
   }
 
@@ -125,7 +133,7 @@ export class BusyRows<Row> {
   #empty(half: number, id: string, slot: Slot<Row> | undefined): void {
     if (slot?.row === undefined) return;
     slot.row = undefined;
-    slot.place = 'unknown';
+    slot.isPlaceEmpty = false;
     this.#write(half, id, slot);
   }
 
@@ -146,6 +154,7 @@ export class BusyRows<Row> {
     this.#flush();
     for (const [key] of this.#tree.range(slotKey(half, slots), slotKey(half + 1, 0))) this.#tree.delete(key);
     [this.#old, this.#young] = [this.#young, new Map()];
+    this.#changedOnce.clear();
     this.#oldIds = [...this.#old.keys()].sort();
     Object.assign(this.#counts, { half: 1 - half, slots: 0, bytes: 0, returned: 0 });
   }
@@ -169,7 +178,7 @@ export class BusyRows<Row> {
         number: slots.size,
         row,
         isWritten: true,
-        place: 'unknown',
+        isPlaceEmpty: false,
       });
     }
     return slots;
