@@ -9,6 +9,8 @@ export interface PortableLimits {
   readonly sizeMax: number;
   /** Whether a `Date`, `Map`, `Set`, `bigint` or `Buffer` must become plain data. */
   readonly isPlain?: boolean;
+  /** Whether a value beyond `sizeMax` becomes undefined, instead of losing its large parts. */
+  readonly isAllOrNothing?: boolean;
 }
 
 /** Leaves room for the error and the message around the value, within the depth that the codec allows. */
@@ -19,7 +21,9 @@ const errorFields = ['name', 'message', 'code', 'details', 'stack', 'cause', 'er
 
 /** Never throws. An instance of a class becomes a plain object with its fields. */
 export function portable(value: unknown, limits: PortableLimits): unknown {
-  return new Copy(limits).of(() => value, 0);
+  const copy = new Copy(limits);
+  const copied = copy.of(() => value, 0);
+  return copy.isCut && limits.isAllOrNothing === true ? undefined : copied;
 }
 
 /** Also recognizes a `DOMException`, and an error of another realm. */
@@ -37,6 +41,7 @@ function wellFormed(text: string): string {
 }
 
 class Copy {
+  isCut = false;
   readonly #isPlain: boolean;
   readonly #ancestors = new Set<object>();
   #sizeLeft: number;
@@ -121,8 +126,9 @@ class Copy {
   }
 
   #spend(size: number): boolean {
-    if (size > this.#sizeLeft) return false;
-    this.#sizeLeft -= size;
-    return true;
+    const fits = size <= this.#sizeLeft;
+    if (fits) this.#sizeLeft -= size;
+    else this.isCut = true;
+    return fits;
   }
 }

@@ -12,7 +12,7 @@ import {
   valueDepthMax,
   valueLimits,
 } from '@quorate/core';
-import { hasExtensionTypes, portable, typedLimits, withTypes } from '@quorate/core/internal';
+import { hasExtensionTypes, isRejection, portable, typedLimits, withTypes } from '@quorate/core/internal';
 import type { Epoch } from './epoch.ts';
 import type { NamedGroup } from './group-catalog.ts';
 import { keepsTypes, newestLevel } from './level.ts';
@@ -60,7 +60,9 @@ function detailsOf(error: object, bytesMax: number): [plain: Uint8Array | null, 
   try {
     const { details } = error as { readonly details?: unknown };
     if (details === undefined || details === null) return [null];
-    const copy = portable(details, { sizeMax: bytesMax });
+    // The details of a rejection have a type, which a text in the place of a long list would break.
+    const copy = portable(details, { sizeMax: bytesMax, isAllOrNothing: isRejection(error) });
+    if (copy === undefined) return [null];
     const encoded = encodeWithin(withTypes(valueLimits), copy);
     if (encoded.byteLength > bytesMax) return [null];
     if (!hasExtensionTypes(encoded)) return [encoded];

@@ -39,6 +39,7 @@ import {
   taskLimits,
   type Warning,
 } from './exchange.ts';
+import { invalidInputOf } from './invalid-input.ts';
 
 export interface ActorCode {
   readonly handlers: Handlers;
@@ -184,15 +185,16 @@ export class TaskRunner implements TurnHost {
 
   #recordFailure(id: string, name: string, error: unknown): void {
     const isFinal = error === this.#thrown;
-    const { 1: lane, 5: wantsReply } = this.#message ?? [];
+    const { 1: lane, 2: kind = messageKind.call, 5: wantsReply } = this.#message ?? [];
+    const invalidInput = isFinal && kind === messageKind.call ? invalidInputOf(error) : undefined;
     const isRetried = lane !== undefined && !(isFinal && wantsReply);
     if (isRetried) this.#failedLanes = (this.#failedLanes ?? new Set<string>()).add(lane);
-    else if (isBug(error)) {
+    else if (invalidInput === undefined && isBug(error)) {
       const line = `${describeHandler({ kind: 'method', name, id })} threw, and its caller received the error`;
       this.#warn(`method ${name}`, `${line}: ${error.name}: ${messageOf(error)}`, appPlaceOf(error));
     }
     const place = isRetried ? appPlaceOf(error) : undefined;
-    pushNote(this.#steps, this.#task, stepKind.threw, [failureOf(error), isFinal, place]);
+    pushNote(this.#steps, this.#task, stepKind.threw, [failureOf(invalidInput ?? error), isFinal, place]);
   }
 
   #warn(...warning: Warning): void {
