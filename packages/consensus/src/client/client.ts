@@ -143,6 +143,19 @@ export class Client {
     return this.#statusWatch.outages().concat(this.#statusWatch.backlog() ?? []);
   }
 
+  /** @internal Whether a majority of the members has no known outage. */
+  get reachesMajority(): boolean {
+    return this.#statusWatch.reachesMajority;
+  }
+
+  /**
+   * @internal The members without an outage that have committed entries to apply, or send no reports. A replica sends none
+   * until it is open, or while another one blocks the thread. An idle one only does so while a caller waits.
+   */
+  loadingNodes(): readonly NodeId[] {
+    return this.#statusWatch.loadingNodes();
+  }
+
   /**
    * Resolves when a leader of `epoch` or a later one is known.
    * @param signal ends the wait early, within a second and with the same error. The methods below do the same.

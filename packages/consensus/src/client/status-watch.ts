@@ -71,6 +71,7 @@ export class StatusWatch {
     NodeId,
     { readonly index: number; readonly sinceMs: number; heardAtMs: number }
   >();
+  readonly #heardAtMs = new Map<NodeId, number>();
   #stopError: CodedError | undefined;
 
   constructor(parts: StatusWatchParts, options: StatusWatchOptions) {
@@ -132,6 +133,7 @@ export class StatusWatch {
     this.#watchTimers.get(node)?.cancel();
     this.#watchTimers.delete(node);
     this.#unapplied.delete(node);
+    this.#heardAtMs.delete(node);
   }
 
   /** Keeps renewing the subscriptions, but only while a caller waits, so that the client of an idle group costs nothing. */
@@ -165,6 +167,7 @@ export class StatusWatch {
   // --- reports ----------------------------------------------------------------------------------
 
   heard(status: ReplicaStatus): void {
+    this.#heardAtMs.set(status.node, this.#parts.context.clock.nowMs());
     const nodesBefore = this.#view.nodes;
     if (this.#view.heard(status)) this.#parts.requests.leaderChanged();
     for (const node of this.#view.nodes) if (!nodesBefore.includes(node)) this.watch(node);
@@ -218,12 +221,32 @@ export class StatusWatch {
   /** The nodes that cannot answer, each with its reason. */
   outages(): readonly string[] {
     const outages = this.#view.nodes.flatMap((node) => {
-      const failure = this.#view.statuses().get(node)?.failure;
-      const why =
-        this.#options.outageOf?.(node) ?? (failure && `has failed (${failure.code}: ${failure.message})`);
+      const why = this.#outageOf(node);
       return why === undefined ? [] : [`${node} ${why}`];
     });
     return outages.concat(this.#options.outageNote?.() ?? []);
+  }
+
+  get reachesMajority(): boolean {
+    return this.#reachable.length >= majoritySize(this.#view.nodes.length);
+  }
+
+  loadingNodes(): readonly NodeId[] {
+    const silentBeforeMs = this.#parts.context.clock.nowMs() - 2 * renewWatchMs;
+    return this.#reachable.filter((node) => {
+      const status = this.#view.statuses().get(node);
+      if (status === undefined || (this.#heardAtMs.get(node) ?? 0) < silentBeforeMs) return true;
+      return status.appliedIndex < status.commitIndex;
+    });
+  }
+
+  get #reachable(): readonly NodeId[] {
+    return this.#view.nodes.filter((node) => this.#outageOf(node) === undefined);
+  }
+
+  #outageOf(node: NodeId): string | undefined {
+    const failure = this.#view.statuses().get(node)?.failure;
+    return this.#options.outageOf?.(node) ?? (failure && `has failed (${failure.code}: ${failure.message})`);
   }
 
   /** The error for all calls once a majority of the replicas has failed, because waiting cannot help then. */

@@ -114,7 +114,7 @@ export class AvailableKv implements AsyncDisposable {
    * restored, the first call loads the saved keys.
    */
   static async open(cluster: ActorSource, options: CallOptions = {}): Promise<AvailableKv> {
-    using call = openingCall(cluster, options, allowed.plain);
+    using call = openingCall(cluster, options, allowed.plain, null);
     if (typeof cluster.spawn !== 'function')
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
     if (!environmentOf(cluster).hasPeers)

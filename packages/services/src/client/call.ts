@@ -100,6 +100,11 @@ export class Call implements Disposable, Expiring {
     return this.callersSignal === undefined ? { timeoutMs } : { timeoutMs, signal: this.callersSignal };
   }
 
+  /** The options for a step that opens a group. */
+  forOpening(): CallOptions {
+    return this.remaining();
+  }
+
   /** The call also ends with this signal, and with its reason as the error. Not for a signal of the app. */
   endsWith(signal: AbortSignal): this {
     if (signal.aborted) this.abort(signal.reason);

@@ -7,14 +7,35 @@ import { invalid } from '../limits.ts';
 import { Call, type CallLimits } from './call.ts';
 import { type ServiceGroup, servicesGroupName } from './service-group.ts';
 
-/** The call that opens a service. @throws CodedError ERR_OPTION_INVALID */
-export function openingCall(cluster: GroupSource, options: CallOptions, names: readonly string[]): Call {
+/** Leaves `openGroup` its default, which waits long for data that is loading, but not for a missing quorum. */
+class DefaultOpening extends Call {
+  override forOpening(): CallOptions {
+    return this.callersSignal === undefined ? {} : { signal: this.callersSignal };
+  }
+}
+
+/**
+ * The call that opens a service.
+ * @param group has the data of the service; null if no group has
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function openingCall(
+  cluster: GroupSource,
+  options: CallOptions,
+  names: readonly string[],
+  group: string | null = servicesGroupName,
+): Call {
   const usualMs = timeoutMsOf(options, names);
   if (typeof cluster?.openGroup !== 'function')
     throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
-  const timeoutMs =
-    options.timeoutMs ?? environmentOf(cluster).loadTimeoutMsOf?.(servicesGroupName) ?? usualMs;
-  return new Call(cluster.clock, { ...options, timeoutMs }, cluster).endsWith(cluster.stopped);
+  const loadMs =
+    options.timeoutMs === undefined && group !== null
+      ? environmentOf(cluster).loadTimeoutMsOf?.(group)
+      : undefined;
+  const Opening = loadMs === undefined ? Call : DefaultOpening;
+  return new Opening(cluster.clock, { ...options, timeoutMs: loadMs ?? usualMs }, cluster).endsWith(
+    cluster.stopped,
+  );
 }
 
 export class Lifetime<Group extends Pick<ServiceGroup, 'clock' | 'stopped'> = ServiceGroup> {

@@ -6,6 +6,7 @@ import { heapLimitWarning } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
 import { checkWhole, invalid } from '../limits.ts';
+import { openRoot } from '../shard/layout.ts';
 import { linkedAppRoot } from './module-path.ts';
 import { usableCores } from './process/usable-cores.ts';
 
@@ -74,8 +75,10 @@ export async function settingsOf(
     warnIfOverridden(cluster, wanted);
     return { ...given, concurrency: concurrency ?? Math.ceil(usableCores()) };
   }
-  const { length } =
-    environmentOf(cluster).ownMembers ?? (await call.step((options) => cluster.members(options)));
+  const { ownMembers } = environmentOf(cluster);
+  // Only this step tells a missing quorum from data that is loading, so it comes before any other that needs a leader.
+  if (ownMembers === undefined) await openRoot(cluster, call);
+  const { length } = ownMembers ?? (await call.step((options) => cluster.members(options)));
   const settings = decided.get(cluster) ?? {
     ...given,
     concurrency: concurrency ?? Math.ceil(usableCores() / Math.max(1, length)),

@@ -1,4 +1,5 @@
 /** The public API of the file store. */
+
 import type { Readable, Writable } from 'node:stream';
 import type { ActorSource, CallOptions } from '@quorate/consensus';
 import { cleanUp, environmentOf, notOnEtcd } from '@quorate/consensus/internal';
@@ -17,6 +18,7 @@ import type { FileInfo } from './file-info.ts';
 import { FileTree, notFound } from './file-tree.ts';
 import type { IdleLimits } from './idle-timer.ts';
 import { checkBlockCount } from './manifest.ts';
+import { filesGroupName } from './needed-blocks.ts';
 import {
   type CheckOptions,
   checkRange,
@@ -109,7 +111,7 @@ export class Files implements AsyncDisposable {
    * ```
    */
   static async open(cluster: ActorSource, options: FilesOptions = {}): Promise<Files> {
-    using call = openingCall(cluster, options, allowed.open);
+    using call = openingCall(cluster, options, allowed.open, filesGroupName);
     if (!environmentOf(cluster).hasDisks) throw notOnEtcd('Files', 'instances have no disks for the blocks');
     const settings = settingsOf(options);
     const own = copyOfOptions(options);

@@ -66,15 +66,19 @@ export class Shards {
     return this.root.environment.lacksOnServices?.('write') === true;
   }
 
-  /** On a store, waits for the data of the shards, so that the first calls do not have to. */
+  /** Waits for the data of the shards, so that the first calls do not have to. */
   async untilLoaded(cluster: GroupSource, { timeoutMs, signal }: CallOptions, call: Call): Promise<void> {
-    if (this.isRootAlone || this.root.environment.hasPeers) return;
+    if (this.isRootAlone) return;
+    const { hasPeers, whileLoading } = this.root.environment;
     const limits = timeoutMs === undefined ? { ...(signal && { signal }) } : call.remaining();
-    const opening = this.#groups.map(({ name }) => ServiceGroup.open(cluster, name, limits));
+    const opening = this.#groups.map(({ name }) =>
+      hasPeers ? whileLoading?.(name, limits) : ServiceGroup.open(cluster, name, limits),
+    );
     for (const outcome of await Promise.allSettled(opening)) {
-      // A shard that has failed leaves the others usable, and so does one that is late for the caller's own timeout.
+      // A shard that has failed leaves the others usable, and so does one that is late on its members, or for the
+      // caller's own timeout.
       const error = outcome.status === 'rejected' ? outcome.reason : undefined;
-      if (timeoutMs === undefined && hasCode(error, 'ERR_NO_QUORUM')) throw error;
+      if (!hasPeers && timeoutMs === undefined && hasCode(error, 'ERR_NO_QUORUM')) throw error;
     }
     if (signal?.aborted === true || cluster.stopped.aborted) call.throwIfAborted();
   }

@@ -140,7 +140,9 @@ test('a group that too few members can run makes every process unavailable, and 
   const lacks = 'lacks the module of the state machine lonely';
   await expect
     .poll(() => failureOf(open({ timeoutMs: 300 })), polling)
-    .toBe(`ERR_NO_QUORUM: group lonely exists, but had no leader in time: b ${lacks}, c ${lacks}`);
+    .toBe(
+      `ERR_NO_QUORUM: group lonely exists, but had no leader with a quorum in time: b ${lacks}, c ${lacks}`,
+    );
   await expect
     .poll(() => client.health(), polling)
     .toMatchObject({

@@ -79,7 +79,7 @@ export class AdminOperation {
   onAdvance: () => void = () => undefined;
   /** Lets groups be moved and created for the rest of this operation's turn. Later changes of the cluster still wait. */
   openTurn: () => void = () => undefined;
-  readonly #limitMs: number;
+  #limitMs: number;
   readonly #terms: ChangeTerms | undefined;
   #advancedAtMs: number;
   readonly #signal: AbortSignal | undefined;
@@ -144,6 +144,11 @@ export class AdminOperation {
       this.#limitMs,
       this.#advancedAtMs + (this.#terms?.stallTimeoutMs ?? Number.POSITIVE_INFINITY),
     );
+  }
+
+  /** @internal Postpones the deadline, unless it is later already. */
+  extendTo(limitMs: number): void {
+    this.#limitMs = Math.max(this.#limitMs, limitMs);
   }
 
   /** Whether the caller accepts that data is lost. */

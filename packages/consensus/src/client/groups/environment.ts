@@ -35,7 +35,12 @@ export interface Environment extends Capabilities {
    * `openGroup`, it waits for a leader only the first time. The default timeout is that for loading a module.
    */
   untilLoaded?(name: string, options: CallOptions): Promise<void>;
-  /** On a store, the default timeout for opening a group, if its data or that of others may still have to be loaded. */
+  /**
+   * On members, waits for the data of a group that was opened without `waitForLeader`. It does not wait for a group that
+   * is known to lack its majority, and uses a long `timeoutMs` only while members are loading.
+   */
+  whileLoading?(name: string, options: CallOptions): Promise<void>;
+  /** How long opening a group may take by default, if its data, or on a store that of others, may still have to be loaded. */
   loadTimeoutMsOf?(name: string): number | undefined;
   /** The nodes of an opened group that cannot answer, each with its reason. */
   outagesOf?(name: string): readonly string[];

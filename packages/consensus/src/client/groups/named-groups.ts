@@ -24,6 +24,7 @@ import { type CallOptions, callTimeoutMsMax, timeoutMsOf, unanswered } from '../
 import { type AdminOperation, AdminOperations } from './admin-operation.ts';
 import { type CallerVersions, checkCallerVersion, requireServed } from './caller-version.ts';
 import { checkMembers } from './epoch-order.ts';
+import { GroupLoading } from './group-loading.ts';
 import { describeLostMessages, queryActors } from './lost-messages.ts';
 import { PlacedGroups } from './placed-groups.ts';
 
@@ -98,9 +99,14 @@ export interface NamedGroupsParts {
   readonly memberModules?: () => MemberModules | undefined;
   /** Whether all nodes and callers are in this process, and so of one release. Default false. */
   readonly isSelfContained?: () => boolean;
-  /** See `Host.loadTimeoutMs`. */
+  /** How long the stored data of a group may take to load. Undefined if nothing is stored, which is the default. */
   readonly loadTimeoutMs?: () => number | undefined;
+  /** See `Environment.loadingNote`. */
   readonly isLoading?: () => boolean;
+  /** Like a start, an opening waits for a store that is down. Default false. */
+  readonly isOnStore?: () => boolean;
+  /** See `Client.loadingNodes`. Default: none. */
+  readonly loadingNodes?: (client: Client) => readonly NodeId[];
   readonly clock: Clock;
   /** Default: the built-in names and URLs. */
   readonly algorithms?: () => AlgorithmRules;
@@ -134,6 +140,7 @@ export class NamedGroups {
   readonly #loaded = new Set<number>();
   /** The version under which each group was opened. `Group.followVersion` may have raised that of its client since. */
   readonly #versions = new Map<number, number>();
+  #hasListed = false;
 
   constructor(parts: NamedGroupsParts) {
     this.#parts = parts;
@@ -195,6 +202,17 @@ export class NamedGroups {
     const timeoutMs = this.#parts.loadTimeoutMs?.();
     const isLoaded = this.#opened.has(this.numberOf(name) ?? 0) && this.#parts.isLoading?.() !== true;
     return timeoutMs === undefined || isLoaded ? undefined : Math.max(timeoutMs, timeoutMsOf({}));
+  }
+
+  /** @internal See `Environment.whileLoading`. */
+  async whileLoading(name: string, options: CallOptions): Promise<void> {
+    const [group, defaultMs] = [this.#known(name), this.loadTimeoutMsOf(name)];
+    if (group === undefined || defaultMs === undefined || !this.#parts.client(group.number).reachesMajority)
+      return;
+    const limitMs = options.timeoutMs ?? defaultMs;
+    await this.operations.atOnce({ ...options, timeoutMs: Math.min(limitMs, timeoutMsOf({})) }, (operation) =>
+      this.#awaitLeader(group, this.#loadingOf(name, operation, limitMs)),
+    );
   }
 
   /** @internal See `Environment.untilLoaded`. */
@@ -313,10 +331,13 @@ export class NamedGroups {
         : await this.operations.atOnce({ ...callOptions, timeoutMs: loadWithinMs }, (operation) =>
             this.#versionOf(own, name, operation),
           );
-    const timeoutMs = callOptions.timeoutMs ?? (waitForLeader ? this.loadTimeoutMsOf(name) : undefined);
-    const limits = { ...callOptions, ...(timeoutMs !== undefined && { timeoutMs }) };
+    const limitMs =
+      waitForLeader && callOptions.timeoutMs === undefined ? this.loadTimeoutMsOf(name) : undefined;
+    const limits =
+      limitMs === undefined || this.#loadsFromDisks ? callOptions : { ...callOptions, timeoutMs: limitMs };
     return this.operations.atOnce(limits, async (operation) => {
-      const machine = own ?? (await this.#machineOfMembers(name, key, { version, waitForLeader }, operation));
+      const loading = this.#loadingOf(name, operation, limitMs);
+      const machine = own ?? (await this.#machineOfMembers(name, key, { version, waitForLeader }, loading));
       const module = {
         name,
         key,
@@ -333,12 +354,17 @@ export class NamedGroups {
         const memberModules = this.#parts.memberModules?.();
         let first = skipsUpgrade ? module : wanted;
         if (memberModules !== undefined && this.#known(name) === undefined)
-          first = await this.#asMembersAllow(memberModules, { wanted, machine, members }, operation);
+          first = await this.#asMembersAllow(memberModules, { wanted, machine, members }, loading);
+        // Otherwise the opening of a stored group could end as a creation with an unknown outcome.
+        else if (this.#loadsFromDisks && !this.#hasListed) await this.#readCatalog(loading);
+        // In a shared directory, another process may have created it since the catalog was read.
+        const isCatalogCurrent = memberModules !== undefined || this.#parts.isSelfContained?.() === true;
+        const isNew = isCatalogCurrent && this.#known(name) === undefined;
         const group = this.#known(name) ?? (await this.#create(first, members, supplyFor, operation));
         supplyFor(group);
         this.#callUnder(group, wanted.version);
         if (group.placement !== undefined) this.placed.note(group.number);
-        if (waitForLeader) await this.#awaitLeader(group, operation);
+        if (waitForLeader) await this.#awaitLeader(group, loading, isNew);
         // Another client may have removed it, and then the name is free.
         if (!this.#parts.client(group.number).isRemoved) return group.number;
       }
@@ -360,14 +386,32 @@ export class NamedGroups {
     return group === undefined || this.#parts.client(group.number).isRemoved ? undefined : group;
   }
 
-  async #awaitLeader({ name, number }: NamedGroup, operation: AdminOperation): Promise<void> {
+  get #loadsFromDisks(): boolean {
+    return this.#parts.loadTimeoutMs?.() !== undefined && this.#parts.isOnStore?.() !== true;
+  }
+
+  #loadingOf(name: string, operation: AdminOperation, limitMs: number | undefined): GroupLoading {
+    const loadingNodes = (client: Client): readonly NodeId[] =>
+      (this.#loadsFromDisks && this.#parts.loadingNodes?.(client)) || [];
+    return new GroupLoading({
+      name,
+      operation,
+      loadingNodes,
+      limitMs,
+      isOnStore: this.#parts.isOnStore?.() === true,
+    });
+  }
+
+  /** Group 0 may be replaying its own log, or waiting for the thread while another group is restored. */
+  async #readCatalog(loading: GroupLoading): Promise<void> {
+    await loading.extendDuring(this.#parts.client(0), () =>
+      this.#read(loading.operation, (until) => this.#list(until)),
+    );
+  }
+
+  async #awaitLeader({ number }: NamedGroup, loading: GroupLoading, isNew = false): Promise<void> {
     if (this.#opened.has(number)) return;
     const client = this.#parts.client(number);
-    const isOnStore = this.#parts.loadTimeoutMs?.() !== undefined;
-    const line = isOnStore
-      ? `group ${name} was not loaded within timeoutMs, whose default here is the option startTimeoutMs`
-      : `group ${name} exists, but had no leader in time`;
-    const late = (): CodedError => unanswered('ERR_NO_QUORUM', line, client.outages(), { name });
     const memberModules = this.#parts.memberModules?.();
     let timer: Timer | undefined;
     const askMembers = (): void => {
@@ -376,12 +420,9 @@ export class NamedGroups {
     };
     if (memberModules !== undefined && client.leader === undefined) askMembers();
     try {
-      await operation.wait(() => client.serving(operation.signal), late);
+      await loading.untilServing(client, this.#loadsFromDisks && !isNew);
       this.#opened.add(number);
     } catch (error) {
-      // The group is known to exist, so no outcome is in doubt.
-      const isLate = hasCode(error, 'ERR_OUTCOME_UNKNOWN') && operation.clock.nowMs() >= operation.deadlineMs;
-      if (isOnStore && isLate) throw late();
       if (!hasCode(error, 'ERR_NOT_FOUND')) throw error;
     } finally {
       timer?.cancel();
@@ -463,14 +504,14 @@ export class NamedGroups {
     name: string,
     key: string,
     options: Pick<OpenGroupOptions, 'version' | 'waitForLeader'>,
-    operation: AdminOperation,
+    loading: GroupLoading,
   ): Promise<GroupMachine> {
-    if (!this.#versions.has(this.numberOf(name) ?? 0))
-      await this.#read(operation, (until) => this.#list(until));
+    const { operation } = loading;
+    if (!this.#versions.has(this.numberOf(name) ?? 0)) await this.#readCatalog(loading);
     const group = this.#known(name);
     let found = options.version ?? (group && this.#versions.get(group.number));
     if (found === undefined && group !== undefined && options.waitForLeader === true) {
-      await this.#awaitLeader(group, operation);
+      await this.#awaitLeader(group, loading);
       const client = this.#parts.client(group.number);
       if (!client.isRemoved) found = await this.#read(operation, (until) => client.versionInForce(until));
     }
@@ -491,9 +532,10 @@ export class NamedGroups {
       machine,
       members,
     }: { wanted: WantedGroup; machine: GroupMachine; members: readonly NodeId[] | undefined },
-    operation: AdminOperation,
+    loading: GroupLoading,
   ): Promise<WantedGroup> {
-    await this.#read(operation, (options) => this.#list(options));
+    const { operation } = loading;
+    await this.#readCatalog(loading);
     if (this.#known(wanted.name) !== undefined) return wanted;
     // The own members have to name their versions too.
     machine.supply();
@@ -547,6 +589,7 @@ export class NamedGroups {
       this.forget(number);
     }
     for (const group of groups) this.#note(group);
+    this.#hasListed = true;
     this.#parts.onChange?.();
     return groups;
   }

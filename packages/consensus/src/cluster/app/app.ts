@@ -14,6 +14,7 @@ import { processServices, type ServiceRegistry } from '../../client/groups/servi
 import { Traffic } from '../../client/traffic.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
 import { platformOf } from '../../platform/platform.ts';
+import { startTimeoutMsDefault } from '../options/options.ts';
 import { AppModules } from './app-modules.ts';
 import { AppServices } from './app-services.ts';
 import { type Emit, statusEvents } from './cluster-events.ts';
@@ -36,6 +37,8 @@ export interface AppParts {
   readonly emit: Emit;
   readonly registry?: ServiceRegistry | undefined;
   readonly isInMemory?: boolean;
+  /** The option `startTimeoutMs`, which a client lacks. */
+  readonly startTimeoutMs?: number | undefined;
 }
 
 export class App {
@@ -56,7 +59,18 @@ export class App {
   #network: NetworkServices | undefined;
   #atStart: Host['identity'] | undefined;
 
-  constructor({ cluster, runtime, host, modules, protocols, nonce, emit, registry, isInMemory }: AppParts) {
+  constructor({
+    cluster,
+    runtime,
+    host,
+    modules,
+    protocols,
+    nonce,
+    emit,
+    registry,
+    isInMemory,
+    startTimeoutMs = startTimeoutMsDefault,
+  }: AppParts) {
     const { clock, stopped } = cluster;
     this.clock = clock;
     this.stopped = stopped;
@@ -77,7 +91,9 @@ export class App {
       callerVersions: this.registry.all('callerVersions'),
       memberModules: () => this.#network?.reports,
       isSelfContained: () => host().isSelfContained === true,
-      loadTimeoutMs: () => host().loadTimeoutMs,
+      loadTimeoutMs: () => (isInMemory === true ? undefined : startTimeoutMs),
+      isOnStore: () => this.isOnEtcd,
+      loadingNodes: (client) => this.#loadingNodes(client),
       isLoading: () => host().loadingNote !== undefined,
       algorithms: () => ({ protocols, isNetworked: host().tuning.isNetworked === true }),
       nodes: () => host().nodes,
@@ -115,6 +131,7 @@ export class App {
       versionInForceOf: (name, options) => this.connection.named.versionInForceOf(name, options),
       queryActors: (...given) => this.connection.named.queryActors(...given),
       openedVersionOf: (name) => this.connection.named.openedVersionOf(name),
+      whileLoading: (name, options) => this.connection.named.whileLoading(name, options),
       loadTimeoutMsOf: (name) => this.connection.named.loadTimeoutMsOf(name),
       outagesOf: (name) => this.connection.named.outagesOf(name),
       loadingNote: () => host().loadingNote,
@@ -187,6 +204,13 @@ export class App {
   #lackOf(node: NodeId, group: number): string | undefined {
     if (this.clients.started.get(group)?.statuses.has(node) === true) return undefined;
     return this.#network?.reports.lackOf(node, this.connection.named.keyOf(group));
+  }
+
+  /** Corrects the client's guess by what the host knows of the threads. */
+  #loadingNodes(client: Client): readonly NodeId[] {
+    const { nodes, faults } = this.#host();
+    const suspected = new Set([...client.loadingNodes(), ...(nodes.blocked ?? [])]);
+    return [...suspected].filter((node) => faults?.system.isPaused(node) !== true);
   }
 
   get #groupsView(): GroupsView {

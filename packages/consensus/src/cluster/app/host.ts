@@ -53,7 +53,7 @@ export interface HostView {
     'clusterId' | 'groups' | 'epoch' | 'algorithm' | 'members' | 'addresses'
   >;
   readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs' | 'isNetworked'>;
-  readonly nodes: NodeThreads & Pick<Nodes, 'isOpen' | 'outageOf'>;
+  readonly nodes: NodeThreads & Pick<Nodes, 'isOpen' | 'outageOf'> & { readonly blocked?: readonly NodeId[] };
   /** The nodes that run in this process. */
   readonly here: readonly NodeId[];
   /** The URLs of the state machines that the nodes have, by key. */
@@ -79,8 +79,6 @@ export interface Host extends HostView, HostCalls {
   readonly sharedActors?: readonly string[] | undefined;
   /** Whether all nodes and all callers are in this process. Default false. */
   readonly isSelfContained?: boolean;
-  /** Set if the data of a named group is loaded only after the start. It limits how long that may take. */
-  readonly loadTimeoutMs?: number;
   /** See `Environment.loadingNote`. */
   readonly loadingNote?: string | undefined;
   /** For the nodes of a shared directory, which upgrade nothing before the first call. */

@@ -118,8 +118,8 @@ export interface ClusterOptions extends NetworkOptions {
   readonly segmentBytes?: number;
   /**
    * How long `Cluster.start` waits for a majority of the nodes to recover their data; whole milliseconds, 1,000 to
-   * 86,400,000. A long log needs more. On PostgreSQL and etcd it is also the default timeout for opening a group or a
-   * service, which waits for its data. Default 60,000.
+   * 86,400,000. A long log needs more. It is also how long the first opening of a group, of actors or of a service
+   * waits for its data, unless that call has a `timeoutMs`. Default 60,000.
    */
   readonly startTimeoutMs?: number;
   /** How long `stop` may take; whole milliseconds, 1,000 to 600,000. Default 10,000. */
@@ -140,6 +140,9 @@ export interface ClusterOptions extends NetworkOptions {
    */
   readonly signal?: AbortSignal;
 }
+
+/** It also holds for a client, which has no such option. */
+export const startTimeoutMsDefault = 60_000;
 
 const storedSettings = ['algorithm', 'acceptQuorum', 'nodes', 'groups'] as const;
 export type StoredSetting = (typeof storedSettings)[number];
@@ -245,7 +248,11 @@ export function checkOptions(options: ClusterOptions): CheckedOptions {
     storage,
     store,
     tuning,
-    startTimeoutMs: checkTimeout('startTimeoutMs', options.startTimeoutMs ?? 60_000, 86_400_000),
+    startTimeoutMs: checkTimeout(
+      'startTimeoutMs',
+      options.startTimeoutMs ?? startTimeoutMsDefault,
+      86_400_000,
+    ),
     stopTimeoutMs: checkTimeout('stopTimeoutMs', options.stopTimeoutMs ?? 10_000, 600_000),
     restart: checkRestart(options.restart),
     acceptReplayedState: checkFlag('acceptReplayedState', options.acceptReplayedState, false),

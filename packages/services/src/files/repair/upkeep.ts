@@ -29,7 +29,7 @@ export function spawnBlockActors(cluster: ActorSource, options: CallOptions): Pr
 
 export async function openFileStore(cluster: ActorSource, call: Call): Promise<FileStore> {
   const [group, actors] = await Promise.all([
-    ServiceGroup.open(cluster, filesGroupName, call.remaining()),
+    ServiceGroup.open(cluster, filesGroupName, call.forOpening()),
     spawnBlockActors(cluster, call.remaining()),
   ]);
   const store = opened.get(group) ?? fileStoreOf(cluster, group, actors);

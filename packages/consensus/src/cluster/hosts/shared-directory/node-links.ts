@@ -66,6 +66,13 @@ export class NodeLinks implements NodeView {
     return entry !== undefined && entry.socket === undefined;
   }
 
+  /** The nodes that run, according to the owner, but have no link. A blocked thread accepts none. */
+  get blocked(): readonly NodeId[] {
+    return [...this.#entries.values()]
+      .filter(({ name, outage }) => outage === undefined && !this.#linked.has(name))
+      .map(({ name }) => name);
+  }
+
   failureOf(node: NodeId): NodeStatus['failure'] {
     return this.#entries.get(node)?.failure;
   }

@@ -4,7 +4,7 @@ import { guestPrefix } from '@quorate/core/internal';
 import { platformOf } from '../../../platform/platform.ts';
 import type { App } from '../../app/app.ts';
 import { patientVersionLoader } from '../../app/app-modules.ts';
-import type { CheckedOptions, ClusterStorage } from '../../options/options.ts';
+import { type CheckedOptions, type ClusterStorage, startTimeoutMsDefault } from '../../options/options.ts';
 import type { LocalNodesParts } from '../local/local-nodes.ts';
 import type { Claim } from './ownership.ts';
 import { SharedHost } from './shared-host.ts';
@@ -18,12 +18,9 @@ export interface SharedDirectoryParts {
   readonly onReplaced: (error: CodedError) => void;
 }
 
-/** For a process without the option `startTimeoutMs`. */
-const loadMsDefault = 60_000;
-
 export function sharedHostOf({ app, directory, nodes, onReplaced }: SharedDirectoryParts): SharedHost {
   const platform = platformOf(app.clock);
-  const withinMs = nodes?.options.startTimeoutMs ?? loadMsDefault;
+  const withinMs = nodes?.options.startTimeoutMs ?? startTimeoutMsDefault;
   // A symbolic link is followed once. If it were changed to a copy, a takeover would continue from older data.
   let realPath: string | undefined;
   const locate = async (): Promise<string> => {

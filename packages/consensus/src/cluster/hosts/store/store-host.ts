@@ -65,10 +65,6 @@ export class StoreHost extends ThreadHost implements Host {
     };
   }
 
-  get loadTimeoutMs(): number {
-    return this.parts.options.startTimeoutMs;
-  }
-
   get loadingNote(): string | undefined {
     const outage = this.nodes.outageOf();
     return outage?.startsWith(loadingNotice) === true ? `${localNodeName} ${outage}` : undefined;
