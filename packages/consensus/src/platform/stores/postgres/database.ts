@@ -1,12 +1,13 @@
 /** The way of one store to its database: it connects, installs the schema, and lets no exchange pass over a loss. */
-import { CodedError, hasCode, type Timer } from '@quorate/core';
+import { CodedError, hasCode } from '@quorate/core';
 import { LastingValue } from '../lasting-value.ts';
 import { endpointOf } from '../postgres-options.ts';
 import type { StoreUse, Written } from '../store.ts';
-import { Connection, type ConnectionParts } from './connection.ts';
+import type { Connection, ConnectionParts } from './connection.ts';
 import { type Change, eraOf, judge, type Seen } from './continuity.ts';
 import { encodeRequests, type Reading, type Request, type Result } from './exchange.ts';
 import { describeMissingParts, failureOf, installationFailure, postgresError } from './postgres-failure.ts';
+import { RenewedConnection } from './renewed-connection.ts';
 import { type Inspection, inspection, statementsFor } from './schema.ts';
 
 export interface DatabaseParts extends ConnectionParts, StoreUse {
@@ -22,13 +23,17 @@ export interface Exchange {
   readonly presenceKey: string | undefined;
 }
 
-/** A new connection looks the host's name up again, and so leaves a primary that was replaced but still runs. */
-const renewEveryMs = 60_000;
-const renewAgainMs = 10_000;
 /** All other requests wait behind a page of plain rows, so its size follows the speed of the link. */
 const page = { bytesMin: 2 ** 18, bytesMax: 2 ** 22, quickMs: 200, slowMs: 600 };
 /** `pg_restore` creates the functions first, and the tables a moment later. */
 const incompleteMsMax = 3_000;
+
+export function breakError(endpoint: string): CodedError {
+  const what =
+    'acknowledged writes were lost in a fail-over or a restore, or may have been. Start this process again: it ' +
+    'continues with what remains, and with higher fencing tokens';
+  return postgresError(endpoint, 'ERR_STATE_DIVERGED', what);
+}
 
 export class Database {
   readonly endpoint: string;
@@ -37,10 +42,7 @@ export class Database {
   readonly #seen: LastingValue<Seen>;
   /** See {@link Seen}. */
   #writer: string;
-  #connection: Connection | undefined;
-  #renewal: { readonly connection: Connection; isReady: boolean } | undefined;
-  #renewalTimer: Timer | undefined;
-  #hasWarnedOfRenewal = false;
+  readonly #connection: RenewedConnection;
   #isPrepared = false;
   #pageBytes = 2 ** 20;
   #incompleteSinceMs: number | undefined;
@@ -53,11 +55,12 @@ export class Database {
     this.#statements = statementsFor(parts.options.schema);
     this.#seen = new LastingValue(parts.instance?.seen);
     this.#writer = parts.nonce();
+    this.#connection = new RenewedConnection(parts);
   }
 
   /** Whether the next exchange may go to another server than the last. */
   get isBetweenConnections(): boolean {
-    return this.#connection === undefined || this.#connection.isBroken || this.#renewal?.isReady === true;
+    return this.#connection.isDue;
   }
 
   /** All later exchanges read one snapshot. */
@@ -79,7 +82,7 @@ export class Database {
     } catch (cause) {
       const error = failureOf(this.endpoint, cause);
       this.#writer = this.#parts.nonce();
-      if (!hasCode(error, 'ERR_DISK_FULL')) this.#disconnect();
+      if (!hasCode(error, 'ERR_DISK_FULL')) this.#connection.disconnect();
       // The snapshot has ended with its transaction, so a backup has to start over.
       if (this.#snapshot === 'held')
         this.#end ??= new CodedError('ERR_COMPACTED', error.message, error.details);
@@ -94,7 +97,7 @@ export class Database {
     const values = [options.prefix, wanted, JSON.stringify(this.#seen.get()), this.#pageBytes];
     const beganAtMs = clock.nowMs();
     try {
-      const rows = (await this.#connection?.select(this.#statements.fetch, values)) ?? [];
+      const rows = (await this.#connection.current?.select(this.#statements.fetch, values)) ?? [];
       const tookMs = clock.nowMs() - beganAtMs;
       const isFull = rows.reduce((bytes, [, value]) => bytes + (value?.length ?? 0), 0) >= this.#pageBytes;
       const factor = tookMs > page.slowMs ? 1 / 2 : isFull && tookMs < page.quickMs ? 2 : 1;
@@ -103,14 +106,14 @@ export class Database {
       const leading = rows.filter(([number], at) => Number(number) === at + 1);
       return leading.map(([, value]) => Buffer.from(value ?? '', 'base64'));
     } catch (cause) {
-      this.#disconnect();
+      this.#connection.disconnect();
       throw this.#end ?? failureOf(this.endpoint, cause);
     }
   }
 
   close(): void {
     this.#end = postgresError(this.endpoint, 'ERR_STOPPED', 'the client is closed');
-    this.#disconnect();
+    this.#connection.disconnect();
   }
 
   async #send(connection: Connection, { writes, reads, since, presenceKey }: Exchange) {
@@ -155,10 +158,7 @@ export class Database {
   }
 
   #stopAtBreak(): CodedError {
-    const what =
-      'acknowledged writes were lost in a fail-over or a restore, or may have been. Start this process again: it ' +
-      'continues with what remains, and with higher fencing tokens';
-    this.#end ??= postgresError(this.endpoint, 'ERR_STATE_DIVERGED', what);
+    this.#end ??= breakError(this.endpoint);
     return this.#end;
   }
 
@@ -211,48 +211,7 @@ export class Database {
   }
 
   #connect(): Connection {
-    if (this.#connection !== undefined && !this.isBetweenConnections) return this.#connection;
-    if (this.#snapshot === 'held') throw new Error('the connection has ended');
-    const renewed = this.#renewal?.isReady === true ? this.#renewal.connection : undefined;
-    if (renewed !== undefined) this.#renewal = undefined;
-    this.#disconnect();
-    this.#connection = renewed ?? new Connection(this.#parts);
-    if (this.#parts.instance !== undefined) this.#renewAfter(renewEveryMs);
-    return this.#connection;
-  }
-
-  /** The old connection serves until the new one works, so a changed password or a full server causes no outage. */
-  #renewAfter(delayMs: number): void {
-    const timer = this.#parts.clock.after(delayMs, async () => {
-      try {
-        const renewal = { connection: new Connection(this.#parts), isReady: false };
-        this.#renewal = renewal;
-        await renewal.connection.send(inspection, [this.#parts.options.schema]);
-        renewal.isReady = true;
-        this.#hasWarnedOfRenewal = false;
-      } catch (error) {
-        if (this.#renewalTimer !== timer) return;
-        this.#dropRenewal();
-        this.#renewAfter(renewAgainMs);
-        const { message } = failureOf(this.endpoint, error);
-        if (!this.#hasWarnedOfRenewal)
-          this.#parts.instance?.warn(`a new connection has failed, so the old one stays in use: ${message}`);
-        this.#hasWarnedOfRenewal = true;
-      }
-    });
-    this.#renewalTimer = timer;
-  }
-
-  #dropRenewal(): void {
-    this.#renewalTimer?.cancel();
-    this.#renewal?.connection.close();
-    this.#renewalTimer = undefined;
-    this.#renewal = undefined;
-  }
-
-  #disconnect(): void {
-    this.#dropRenewal();
-    this.#connection?.close();
-    this.#connection = undefined;
+    if (this.#snapshot === 'held' && this.isBetweenConnections) throw new Error('the connection has ended');
+    return this.#connection.connect();
   }
 }
