@@ -19,8 +19,8 @@ import {
 } from '../message.ts';
 import type { Actor } from '../replicated/actor-table.ts';
 import type { Failure, LoggedCall, LoggedKeyedCall } from '../replicated/effects.ts';
+import type { KnownKeys } from '../replicated/key-rules.ts';
 import { errorBody, repliesTo } from '../replicated/message-queue.ts';
-import type { IdempotencyKeys } from '../replicated/pages/idempotency-keys.ts';
 import type { Outcome } from '../replicated/turn.ts';
 import { addsData, removesData, retryOf, timerFailure } from '../replicated/turn-runner.ts';
 import type { Run } from '../thread/ban-list.ts';
@@ -44,7 +44,7 @@ import { runOf, type Task } from './turn-exchange.ts';
 export interface EntryParts extends ActorCode {
   readonly keepsDictionaries: boolean;
   /** Those that have been applied. Undefined before `keyedActorsVersion`. */
-  readonly keys: () => IdempotencyKeys | undefined;
+  readonly keys: () => KnownKeys | undefined;
   readonly wall: WallTime;
   readonly bans: Bans;
   readonly limited: LimitedTimers;

@@ -4,7 +4,6 @@ import { builtInKey, type EffectUser, type WallTimeUser, wallTimeKey } from '@qu
 import { integer, text } from '@quorate/core';
 import { withActor } from '../../carried-trace.ts';
 import { nameSchema } from '../../state/queue/queued-job.ts';
-import { fromStored, type StoredValue } from '../../value.ts';
 import type { Handlers } from '../handlers.ts';
 import {
   type ActorCommand,
@@ -15,9 +14,9 @@ import {
   type Load,
   type MailCommand,
   pagedActorsVersion,
-  runAgain,
 } from '../message.ts';
 import { noTimers } from './actor-table.ts';
+import { keyedOutcomeOf, outcomeOf } from './call-outcomes.ts';
 import { moverOf } from './command-shapes.ts';
 import {
   type Change,
@@ -28,7 +27,7 @@ import {
   tagOf,
 } from './effects.ts';
 import type { GroupState, ObstacleOf } from './group-state.ts';
-import { addsExistingKey, firstResultOf } from './key-rules.ts';
+import { addsExistingKey } from './key-rules.ts';
 import { type ActorMachine, createMachine } from './machine.ts';
 import { neverAnswered } from './mail.ts';
 import { holdsSchema, noLoad, numberedRowsSchema, replyBodySchema } from './message-queue.ts';
@@ -98,21 +97,6 @@ export function createEffectMachine(
     return { count: numberSchema(given.count, 'count'), bytes: numberSchema(given.bytes, 'bytes') };
   }
 
-  function outcomeOf({ 1: change = -1, 2: outcome }: LoggedCall | LoggedKeyedCall): StoredValue {
-    if (stored[change] !== true) throw runAgain;
-    if (Array.isArray(outcome))
-      throw { message: outcome[0], code: outcome[1], details: fromStored(outcome[2]) };
-    return outcome as StoredValue;
-  }
-
-  function keyedOutcomeOf(known: IdempotencyKeys, call: LoggedKeyedCall): StoredValue {
-    const result = stored[call[1]] === true ? firstResultOf(known, call) : undefined;
-    if (result !== undefined) return result;
-    // Its change has not counted, or the key has expired since the proposer saw it.
-    if (call[2] === null) throw runAgain;
-    return outcomeOf(call);
-  }
-
   function wakeAtMs(): number {
     const { collections, keys, mail, wall } = scheduler.state;
     if (collections?.hasGarbage || (source.mayLackDefaults && source.needsWake())) return 0;
@@ -145,11 +129,11 @@ export function createEffectMachine(
       const { mail } = scheduler.state;
       switch (command[0]) {
         case kind.call:
-          return outcomeOf(command as unknown as LoggedCall);
+          return outcomeOf(stored, command as unknown as LoggedCall);
         case kind.loggedKeyedCall: {
           const known = keys();
           // Earlier versions reject it, as release 0.4.0 does.
-          return known ? keyedOutcomeOf(known, command) : base.apply(command as never, context);
+          return known ? keyedOutcomeOf(stored, known, command) : base.apply(command as never, context);
         }
         case kind.identify:
           return mail.identify(nameSchema(command[1], 'name'), nameSchema(command[2], 'origin'));

@@ -4,6 +4,8 @@ import { keyReused } from '../message.ts';
 import type { AddedKey, LoggedKeyedCall } from './effects.ts';
 import type { IdempotencyKeys } from './pages/idempotency-keys.ts';
 
+export type KnownKeys = Pick<IdempotencyKeys, 'get'>;
+
 /**
  * If so, the whole change is void. Its tag does not show that: a call that only enqueues leaves the tag unchanged, and
  * the tag of an absent actor recurs.
@@ -14,7 +16,7 @@ export function addsExistingKey(keys: IdempotencyKeys, id: string, added: readon
 
 /** The result of the first call with this key, or undefined if none has succeeded. @throws if that was another call */
 export function firstResultOf(
-  keys: IdempotencyKeys,
+  keys: KnownKeys,
   { 3: id, 4: key, 5: fingerprint }: LoggedKeyedCall,
 ): StoredValue | undefined {
   const answer = keys.get(id, key);
