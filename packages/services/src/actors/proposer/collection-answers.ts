@@ -1,10 +1,10 @@
 /** Answers what a handler thread asks about collections: from the writes in flight, and beneath them the tree. */
 import { tagOf } from '../replicated/effects.ts';
-import type { GroupState } from '../replicated/group-state.ts';
 import type { StoredRows } from '../replicated/pages/collections.ts';
 import type { Question } from '../thread/actor-collections.ts';
 import { type Entry, LayeredRows, type Page, pageBytesMax, type Rows } from '../writes.ts';
 import type { Draft } from './draft.ts';
+import type { ProposerState } from './proposer-state.ts';
 
 /**
  * Entries are applied while handlers run. The draft keeps the writes that were in flight when it took the actor, so their
@@ -13,7 +13,7 @@ import type { Draft } from './draft.ts';
  * @throws if a page cannot be read
  */
 export function answerQuestion(
-  state: GroupState,
+  state: ProposerState,
   draft: Draft,
   draftTag: number,
   question: Question,

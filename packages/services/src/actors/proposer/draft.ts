@@ -14,11 +14,11 @@ import {
   trafficAt,
   waitingTag,
 } from '../replicated/effects.ts';
-import type { GroupState, ObstacleOf } from '../replicated/group-state.ts';
+import type { ObstacleOf } from '../replicated/group-state.ts';
 import { rowOf } from '../replicated/message-queue.ts';
 import { nameOfKey } from '../replicated/pages/idempotency-keys.ts';
 import { patchOf } from '../replicated/patch.ts';
-import { addLoads, requireRoomForMessages } from '../replicated/send-limits.ts';
+import { addLoads } from '../replicated/send-limits.ts';
 import type { Outcome } from '../replicated/turn.ts';
 import {
   bytesOfActor,
@@ -32,9 +32,10 @@ import {
 } from '../turn-size.ts';
 import { Writes } from '../writes.ts';
 import type { InFlight, Output } from './in-flight.ts';
+import type { ProposerState } from './proposer-state.ts';
 
 export interface DraftParts {
-  readonly state: GroupState;
+  readonly state: ProposerState;
   readonly inFlight: InFlight;
   readonly tag: number;
   readonly bytesMax: number;
@@ -191,12 +192,7 @@ export class Draft {
   requireRoomFor({ jobs, messages }: Outcome, factor: number): void {
     if (jobs.length + messages.length === 0) return;
     const { state, inFlight } = this.#parts;
-    const outputs = [...inFlight.outputs, this.#output];
-    state.outbox.requireRoomFor(
-      jobs.length,
-      outputs.reduce((sum, output) => sum + output.jobs, 0),
-    );
-    requireRoomForMessages(state.mail, messages, outputs, factor);
+    state.requireRoomFor(jobs.length, messages, [...inFlight.outputs, this.#output], factor);
   }
 
   /** @throws `runAgain` if the turn needs another entry; CodedError ERR_OPTION_INVALID if it fits into none */

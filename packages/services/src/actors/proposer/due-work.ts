@@ -1,10 +1,9 @@
 /** Finds the timers and messages for a wake. */
 import type { Message } from '../message.ts';
 import { wakeTimeOf } from '../replicated/actor-table.ts';
-import type { GroupState } from '../replicated/group-state.ts';
-import type { Inbox } from '../replicated/inbox.ts';
 import { bytesOfMessage } from '../replicated/message-queue.ts';
 import type { EntryPlan } from './entry-plan.ts';
+import type { ProposerState, WaitingMessages } from './proposer-state.ts';
 
 /** An entry takes so many timers, retries and messages each, so that calls are served in between. */
 const turnsPerEntry = 1_024;
@@ -26,7 +25,7 @@ export class DueWork {
   /** The same for retries. */
   #retryFrom = 0;
 
-  noteRead({ actors, wall }: GroupState, id: string): void {
+  noteRead({ actors, wall }: ProposerState, id: string): void {
     const actor = actors.get(id);
     const isDue = actor !== undefined && wakeTimeOf(actor) <= wall.nowMs;
     if (isDue && this.#awaitedByReads.size < turnsPerEntry) this.#awaitedByReads.add(id);
@@ -34,7 +33,7 @@ export class DueWork {
 
   addTo(
     plan: EntryPlan,
-    { actors, mail }: GroupState,
+    { actors, mail }: ProposerState,
     nowMs: number,
     takes: { timers: boolean; messages: boolean },
   ): void {
@@ -53,7 +52,7 @@ export class DueWork {
   }
 
   /** If most of the earliest timers have to wait, each wake also searches another part of the rest. */
-  #addTimers(plan: EntryPlan, actors: GroupState['actors'], nowMs: number): void {
+  #addTimers(plan: EntryPlan, actors: ProposerState['actors'], nowMs: number): void {
     const addFrom = (fromId?: string) =>
       addSome(plan, actors.dueBy(nowMs, fromId), (id) => plan.addTimers(id));
     const fullAt = plan.tasks.length + turnsPerEntry;
@@ -63,14 +62,14 @@ export class DueWork {
   }
 
   /** The second part never begins before the end of the first, so no message is added twice. */
-  #addRetries(plan: EntryPlan, inbox: Inbox, nowMs: number): void {
+  #addRetries(plan: EntryPlan, inbox: WaitingMessages, nowMs: number): void {
     const fullAt = plan.tasks.length + turnsPerEntry;
     const next = addMessages(plan, inbox.retriesDueBy(nowMs));
     if (next !== undefined && plan.waiting !== undefined && plan.tasks.length < fullAt)
       this.#retryFrom = addMessages(plan, inbox.retriesDueBy(nowMs, next, this.#retryFrom)) ?? 0;
   }
 
-  #addMessages(plan: EntryPlan, inbox: Inbox): void {
+  #addMessages(plan: EntryPlan, inbox: WaitingMessages): void {
     const next = addMessages(plan, inbox.ready());
     const { nowMs } = plan.facts;
     if (next === undefined || plan.isFull || nowMs - this.#searchedAtMs < searchEveryMs) return;
@@ -80,7 +79,7 @@ export class DueWork {
 }
 
 /** Once a message is passed over, so are all later ones of its actor. */
-function addNeglected(plan: EntryPlan, inbox: Inbox, from: number): void {
+function addNeglected(plan: EntryPlan, inbox: WaitingMessages, from: number): void {
   const { withEndedMessage } = plan;
   let found = 0;
   for (const run of inbox.search(from, withEndedMessage))

@@ -14,7 +14,7 @@ import { migrationsOf } from '../replicated/actor-table.ts';
 import type { DefaultRow } from '../replicated/defaults.ts';
 import type { EffectSource } from '../replicated/effect-machine.ts';
 import { createsActor, type Effects, encodeEffects } from '../replicated/effects.ts';
-import type { GroupState, ObstacleOf } from '../replicated/group-state.ts';
+import type { ObstacleOf } from '../replicated/group-state.ts';
 import type { Question } from '../thread/actor-collections.ts';
 import { failureOf, readSteps, type Step, type TurnRequest, type Warning } from '../thread/exchange.ts';
 import { TurnServer } from '../thread/turn-server.ts';
@@ -27,6 +27,7 @@ import { EntryPlan, retryMsMin } from './entry-plan.ts';
 import { type EntryParts, EntryTurns } from './entry-turns.ts';
 import { InFlight } from './in-flight.ts';
 import { LimitedTimers } from './limited-timers.ts';
+import type { ProposerState } from './proposer-state.ts';
 import { SlowTurns } from './slow-turns.ts';
 import { type ExchangeParts, type Task, TurnExchange } from './turn-exchange.ts';
 
@@ -50,7 +51,7 @@ const warningsMax = 100;
 
 export class Proposer implements EffectSource {
   mayLackDefaults: boolean;
-  readonly #state: () => GroupState;
+  readonly #state: () => ProposerState;
   readonly #parts: EntryParts;
   readonly #inFlight = new InFlight();
   readonly #contention = new Contention();
@@ -66,7 +67,7 @@ export class Proposer implements EffectSource {
 
   constructor(
     code: Pick<EntryParts, 'handlers' | 'migrations' | 'initialState' | 'keepsDictionaries'>,
-    state: () => GroupState,
+    state: () => ProposerState,
     keys: EntryParts['keys'],
   ) {
     // Defaults are recorded from the same version on as dictionaries.
