@@ -206,3 +206,18 @@ tests:
               summary: Jobs of the queue mail have failed, and are not retried any more.
               runbook: failed-jobs
       - { eval_time: 20m, alertname: QuorateJobsFailed }
+
+  - name: the worker of a queue restarts, and later stays away
+    interval: 1m
+    input_series:
+      - { series: 'quorate_jobs_without_worker{job="quorate",instance="a",queue="mail"}', values: 0 2 0 0 3x5 0x5 }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: QuorateQueueWithoutWorker }
+      - eval_time: 6m
+        alertname: QuorateQueueWithoutWorker
+        exp_alerts:
+          - exp_labels: { job: quorate, queue: mail, severity: warning }
+            exp_annotations:
+              summary: Jobs wait in the queue mail, and no worker serves it.
+              runbook: a-queue-without-a-worker
+      - { eval_time: 12m, alertname: QuorateQueueWithoutWorker }

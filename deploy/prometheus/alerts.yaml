@@ -130,3 +130,11 @@ groups:
         annotations:
           summary: "Jobs of the queue {{ $labels.queue }} have failed, and are not retried any more."
           runbook: failed-jobs
+
+      - alert: QuorateQueueWithoutWorker
+        expr: max by (job, queue) (quorate_jobs_without_worker) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs wait in the queue {{ $labels.queue }}, and no worker serves it."
+          runbook: a-queue-without-a-worker

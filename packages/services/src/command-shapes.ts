@@ -156,6 +156,7 @@ const fieldsByKind: Readonly<Record<Command[0], readonly Shape[]>> = {
   [kind.commitWithJobs]: [jobEffects, inner(kind.asClaimant, kind.commitWithJobs)],
   [kind.changeJobs]: [name, oneOf(...jobStates), change, orNull(row([whole, whole]))],
   [kind.workExcept]: [whole, reports, finite, finite, orNull(names), names],
+  [kind.workApart]: [whole, reports, finite, finite, orNull(names), names, whole, flag],
   [kind.enqueueFrom]: [name, wholes, orders],
   [kind.enqueueAwaited]: [name, wholes, orders],
   [kind.enqueueLocal]: [name, wholes, orders],

@@ -53,7 +53,10 @@ export type Assignment = readonly [
   /** Absent or 0 if the attempt may take any time. */
   attemptTimeoutMs?: number,
   /** From version 4 on, if the job has an id. */
-  jobId?: string,
+  jobId?: string | null,
+  /** How often the lease of its worker has expired. Only `workApart` adds these two, and omits them if both are empty. */
+  losses?: number,
+  trace?: string | null,
 ];
 
 export const assignmentAt = {
@@ -65,7 +68,18 @@ export const assignmentAt = {
   backOffMs: 5,
   attemptTimeoutMs: 6,
   jobId: 7,
+  losses: 8,
+  trace: 9,
 } as const;
+
+export function withHistory(plain: Assignment, losses: number, trace: string | undefined): Assignment {
+  if (losses === 0 && trace === undefined) return plain;
+  const [job, index, attempt, module, input, backOffMs, timeoutMs = 0, jobId = null] = plain;
+  return [job, index, attempt, module, input, backOffMs, timeoutMs, jobId, losses, trace ?? null];
+}
+
+/** The task that has the next turn, if it has lost several workers. `state/lost-workers.ts` has the terms. */
+export type Suspect = readonly [losses: number, hasRival: boolean];
 
 export interface Taken {
   readonly assignments: readonly Assignment[];
@@ -74,6 +88,8 @@ export interface Taken {
   readonly hasJobs?: true;
   /** For a worker that names its queues: the one that had the last turn. */
   readonly lastQueue?: string;
+  /** Only from `workApart`. */
+  readonly suspect?: Suspect;
 }
 
 /** For the caller. The positions of a job grow, with gaps where progress was replaced. */

@@ -223,7 +223,8 @@ export type Command =
   /** Answers the roll call of the waiters for locks, and promises to answer later ones. */
   | readonly [Kind['attend'], lease: number]
   | readonly [Kind['reserve'], prefix: string, isReserved: boolean]
-  | readonly [Kind['openJob'], terms: JobTerms, inputs: readonly StoredValue[]]
+  /** Versions before 7 ignore `trace`. */
+  | readonly [Kind['openJob'], terms: JobTerms, inputs: readonly StoredValue[], trace?: string]
   /** `first` is the index of the first input. The events up to `read` go. */
   | readonly [Kind['submit'], job: number, first: number, inputs: readonly StoredValue[], read: number]
   | readonly [Kind['endJob'], job: number]
@@ -231,7 +232,13 @@ export type Command =
   | readonly [Kind['suspendJobs']]
   | readonly [Kind['resumeJob'], job: number]
   /** As `openJob`, and the assignments of the job name the timeout. */
-  | readonly [Kind['openTimedJob'], terms: JobTerms, inputs: readonly StoredValue[], attemptTimeoutMs: number]
+  | readonly [
+      Kind['openTimedJob'],
+      terms: JobTerms,
+      inputs: readonly StoredValue[],
+      attemptTimeoutMs: number,
+      trace?: string,
+    ]
   /** A worker reports on its attempts, and takes up to `count` further tasks. */
   | readonly [Kind['work'], lease: number, reports: readonly Report[], count: number]
   | readonly [Kind['putExpiring'], key: string, value: StoredValue, conditions: Conditions, ttlMs: number]

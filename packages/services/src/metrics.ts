@@ -5,6 +5,7 @@ import { Call } from './client/call.ts';
 import type { ServiceGroup } from './client/service-group.ts';
 import { queueInfoOf } from './compute/queue/queue-client.ts';
 import type { QueueInfo } from './compute/queue/queue-options.ts';
+import { unservedQueuesOf } from './compute/queue/unserved-queues.ts';
 import { commandKind } from './message.ts';
 import { jobStates, type QueueView } from './queue-messages.ts';
 import { hasLayout, openRoot } from './shard/layout.ts';
@@ -32,6 +33,7 @@ async function ofQueues(root: ServiceGroup, call: Call): Promise<MetricFamily[]>
   if (!(await root.supports([commandKind.unschedule, ''], call))) return [];
   const views = await root.queryIn<QueueView[]>(call, ['queues']);
   const queues = views.map((view) => queueInfoOf(view, root.clock.wallMs()));
+  const unserved = new Map((await unservedQueuesOf(root, call)).map(([name, waiting]) => [name, waiting]));
   const byQueue = (pick: (queue: QueueInfo) => number): MetricFamily['samples'] =>
     queues.map((queue) => [{ queue: queue.name }, pick(queue)]);
   const byState = queues.flatMap((queue) =>
@@ -44,6 +46,12 @@ async function ofQueues(root: ServiceGroup, call: Call): Promise<MetricFamily[]>
       type: 'gauge',
       help: 'How long the oldest waiting job of a queue has waited.',
       samples: byQueue((queue) => queue.oldestWaitingMs / 1_000),
+    },
+    {
+      name: 'jobs_without_worker',
+      type: 'gauge',
+      help: 'Jobs that could start, in a queue that no worker serves.',
+      samples: byQueue(({ name }) => unserved.get(name) ?? 0),
     },
     {
       name: 'jobs_failed_attempts_total',

@@ -18,6 +18,7 @@ export const queueCommandKind = {
   releaseJob: 62,
   enqueueLocal: 63,
   replaceModule: 64,
+  workApart: 65,
 } as const;
 
 type Kind = typeof queueCommandKind;
@@ -81,10 +82,12 @@ export type JobOrder = readonly [
   runAtMs: number,
   /** Null in a list of orders: the same as in the order before. */
   terms: QueueTerms | null,
+  /** Versions before 7 ignore it. */
+  trace?: string | undefined,
 ];
 
 /** The positions in a `JobOrder`. */
-export const orderAt = { id: 0, hash: 1, input: 2, delayMs: 3, runAtMs: 4, terms: 5 } as const;
+export const orderAt = { id: 0, hash: 1, input: 2, delayMs: 3, runAtMs: 4, terms: 5, trace: 6 } as const;
 
 /** A field that is missing stays as it is, and 0 removes a limit. */
 export interface QueueSettings {
@@ -166,6 +169,21 @@ export type QueueCommand =
       queues: readonly string[] | null,
       modules: readonly string[],
     ]
+  /**
+   * As `workExcept`, for a worker that keeps suspects apart. It stops at the first task with more than `lossesMax`
+   * losses, and at one that has a rival unless `ignoresRivals` is set. See `state/lost-workers.ts`.
+   */
+  | readonly [
+      Kind['workApart'],
+      lease: number,
+      reports: readonly Report[],
+      count: number,
+      idle: number,
+      queues: readonly string[] | null,
+      modules: readonly string[],
+      lossesMax: number,
+      ignoresRivals: boolean,
+    ]
   | readonly [Kind['changeJob'], id: string, change: JobChange]
   /** One step through the jobs of a queue and state. Null stands for all jobs that exist now. */
   | readonly [Kind['changeJobs'], queue: string, state: JobState, change: JobChange, span: JobSpan | null]
@@ -186,6 +204,10 @@ export type QueueQuery =
   | readonly ['readyJobs', queues: readonly string[]]
   /** Whether `workExcept` would find a task. */
   | readonly ['hasJobsExcept', queues: readonly string[] | null, modules: readonly string[]]
+  /** The `Suspect` that `workApart` would meet first, or null. */
+  | readonly ['nextSuspect', queues: readonly string[] | null, modules: readonly string[]]
+  /** Answered with a list of `UnservedQueue`. */
+  | readonly ['unservedQueues']
   /** Answers with one of these modules that has waiting jobs. Otherwise it waits until a worker cannot load one. */
   | readonly ['waitingModule', modules: readonly string[]]
   | readonly ['queues']
@@ -241,6 +263,9 @@ export interface QueueView {
   readonly failedAttempts: number;
   readonly settings: Required<QueueSettings>;
 }
+
+/** A queue from which a job could start, and which no worker serves. */
+export type UnservedQueue = readonly [name: string, waiting: number, oldestSinceMs: number];
 
 export interface ScheduleView {
   readonly name: string;

@@ -41,7 +41,7 @@ export interface AttemptSpan {
   readonly traceparent: string | undefined;
   /** Makes the span active in `run`. */
   within<Result>(run: () => Result): Result;
-  /** The first call counts. An attempt that was given up has no outcome. */
+  /** An attempt that was given up has no outcome. */
   end(outcome?: Outcome): void;
 }
 
@@ -119,20 +119,17 @@ export function beginAttemptSpan(
   const api = enabled;
   if (api === undefined) return undefined;
   const origin = parseTrace(trace);
-  const root = api.ROOT_CONTEXT.setValue(hopsKey, (origin?.hops ?? 0) + 1);
+  const root = rootOfTask(api, origin?.hops);
   const remote = origin && { traceId: origin.traceId, spanId: origin.spanId, traceFlags: sampledFlag };
   const parent = remote ? api.trace.setSpanContext(root, { ...remote, isRemote: true }) : root;
   const attributes = { 'quorate.job': jobId, 'quorate.actor': origin?.actor };
   const span = api.trace
     .getTracer('quorate')
     .startSpan(`task ${module}`, { kind: spanKind.consumer, attributes }, parent);
-  let hasEnded = false;
   return {
     traceparent: api.trace.isSpanContextValid(span.spanContext()) ? headerOf(span.spanContext()) : undefined,
     within: (run) => api.context.with(api.trace.setSpan(parent, span), run),
     end(outcome) {
-      if (hasEnded) return;
-      hasEnded = true;
       if (outcome === undefined) fail(span, 'ERR_ABORTED', 'the attempt was given up');
       else if (outcome[0] !== 'complete') fail(span, outcome[1].code ?? outcome[1].name, outcome[1].message);
       span.end();
@@ -140,10 +137,29 @@ export function beginAttemptSpan(
   };
 }
 
+/** For the thread of a task: the span that its worker has begun, and will end. */
+export function joinAttemptSpan(traceparent: string, trace: unknown): AttemptSpan {
+  const [, traceId = '', spanId = '', flags] = traceparent.split('-');
+  const remote = { traceId, spanId, traceFlags: Number(flags), isRemote: true };
+  return {
+    traceparent,
+    within(run) {
+      if (enabled === undefined) return run();
+      const root = rootOfTask(enabled, parseTrace(trace)?.hops);
+      return enabled.context.with(enabled.trace.setSpanContext(root, remote), run);
+    },
+    end: () => undefined,
+  };
+}
+
 /** The W3C header for a task whose worker reports no spans. */
 export function traceparentOf(trace: unknown): string | undefined {
   const origin = parseTrace(trace);
   return origin && headerOf({ ...origin, traceFlags: sampledFlag });
+}
+
+function rootOfTask(api: Api, hops = 0): Context {
+  return api.ROOT_CONTEXT.setValue(hopsKey, hops + 1);
 }
 
 function headerOf({ traceId, spanId, traceFlags }: SpanContext): string {

@@ -63,6 +63,7 @@ export const callVersions: CallVersions = {
   [commandKind.releaseJob]: 5,
   [commandKind.enqueueLocal]: 6,
   [commandKind.replaceModule]: 6,
+  [commandKind.workApart]: 7,
   get: 1,
   getAll: 1,
   list: 1,
@@ -103,6 +104,8 @@ export const callVersions: CallVersions = {
   holdSmallBlock: 3,
   hasJobsExcept: 4,
   waitingModule: 6,
+  nextSuspect: 7,
+  unservedQueues: 7,
 };
 
 /** Every release has this version. */

@@ -31,6 +31,9 @@ test('a released version gets no further command or query', () => {
       'job jobs finishedJobs readyJobs queues schedules unplannedTicks',
   );
   expect(asNames(sent, 3)).toBe('80 smallBlock holdSmallBlock');
+  expect(asNames(sent, 4)).toBe('35 58 59 60 hasJobsExcept');
+  expect(asNames(sent, 5)).toBe('61 62');
+  expect(asNames(sent, 6)).toBe('63 64 waitingModule');
 });
 
 test('a batch holds only commands of the first version, since its version is not that of its contents', () => {

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
-import { Jobs, Kv, Locks, Names, servicesGroupName } from '@quorate/services';
+import { defineTask, Jobs, Kv, Locks, Names, servicesGroupName } from '@quorate/services';
 import { type TestContext, test } from 'vitest';
 import { commandKind } from '../src/message.ts';
 
@@ -196,4 +196,24 @@ test.concurrent('schedules with a start, and prepared reads with expiries', asyn
   expect((await jobs.schedules(patient)).map(({ nextAtMs }) => nextAtMs)).toEqual(
     before.map(({ nextAtMs }) => nextAtMs),
   );
+});
+
+test.concurrent('jobs that share a lost worker, their traces, and results that expire by the date', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const patient = { timeoutMs: 60_000 };
+  await using cluster = await startOnCopy('suspects', 'raft', onTestFinished);
+  const modules = {
+    [new URL('./stored-data/replaced.js', import.meta.url).href]: defineTask(
+      (_, { traceparent }) => traceparent,
+    ),
+  };
+  await using jobs = await Jobs.open(cluster, { ...patient, threads: false, modules });
+  for (const part of ['early', 'late']) {
+    for (const id of [`${part}-1`, `${part}-2`, `${part}-run`])
+      expect(await jobs.wait(id, patient)).toMatch(/^00-a{32}-b{16}-01$/);
+    expect(await jobs.get(`${part}-1`, patient)).toMatchObject({ attempts: 11 });
+    expect(await jobs.get(`${part}-result`, patient)).toBeUndefined();
+  }
 });

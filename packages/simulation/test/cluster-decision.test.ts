@@ -1,6 +1,6 @@
 // @module-tag slow
 /** No group takes the formats of a release before all members of the cluster run it, and none waits for a member afterwards. */
-import { effectsVersion, newestFormats, releasesThatOpen, servicesKey } from '@quorate/consensus/internal';
+import { effectsVersion, releasesThatOpen, servicesKey } from '@quorate/consensus/internal';
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { machineOf } from './blank-versions.ts';
@@ -42,14 +42,12 @@ async function clusterOf(release: Code, key: string, version: number) {
   };
 }
 
-const { level, services } = newestFormats;
-
 describe.each([
-  ['the level and the services', servicesKey, [3, 4], [4, 5]],
-  ['the level and the database', 'quorate-sql', [3, 1], [4, 2]],
-  ['the level and durable actors', 'carts', [4, effectsVersion], [5, effectsVersion + 1]],
-  ['only the services', servicesKey, [level, services], [level, services + 1]],
-] as const)('a release that raises %s', (_, key, before, after) => {
+  ['the level and the services', servicesKey, [3, 4], [4, 5], ['0.2.0']],
+  ['the level and the database', 'quorate-sql', [3, 1], [4, 2], ['0.2.0']],
+  ['the level and durable actors', 'carts', [4, effectsVersion], [5, effectsVersion + 1], ['0.3.0']],
+  ['only the services', servicesKey, [5, 6], [5, 7], ['0.4.0', '0.5.0']],
+] as const)('a release that raises %s', (_, key, before, after, leftBehind) => {
   const earlier = releaseOf(before[0], [before[1]]);
   const later = releaseOf(after[0], [before[1], after[1]]);
 
@@ -65,7 +63,7 @@ describe.each([
 
     await run.roll(later, [a, b, c]);
     expect([placed, created].map(run.formatsOf)).toEqual([after, after]);
-    expect(run.wayBack()).toEqual(wayBack.slice(1));
+    expect([...leftBehind, ...run.wayBack()]).toEqual(wayBack);
   });
 
   test('is in force in a group that is created while a member is down', async () => {

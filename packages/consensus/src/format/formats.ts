@@ -3,7 +3,13 @@
  *
  * Stored data cannot go back to an earlier format, so a cluster uses those of a release only once all its members run it.
  */
-import { effectsVersion, logsEffects, newestEffectsVersion, pagedActorsVersion } from './effects-version.ts';
+import {
+  effectsVersion,
+  keyedActorsVersion,
+  logsEffects,
+  newestEffectsVersion,
+  pagedActorsVersion,
+} from './effects-version.ts';
 import { newestLevel } from './level.ts';
 
 export const servicesKey = 'quorate-services';
@@ -20,7 +26,7 @@ export const noFormats: Formats = { level: 0, services: 0, database: 0, actors: 
 /** Those of this release. A test compares them with the state machines. */
 export const newestFormats: Formats = {
   level: newestLevel,
-  services: 6,
+  services: 7,
   database: 2,
   actors: newestEffectsVersion,
 };
@@ -30,6 +36,7 @@ const earlierReleases: readonly (Formats & { readonly release: string })[] = [
   { release: '0.2.0', level: 3, services: 4, database: 1, actors: effectsVersion },
   { release: '0.3.0', level: 4, services: 5, database: 2, actors: effectsVersion },
   { release: '0.4.0', level: 5, services: 6, database: 2, actors: pagedActorsVersion },
+  { release: '0.5.0', level: 5, services: 6, database: 2, actors: keyedActorsVersion },
 ];
 
 const parts = Object.keys(noFormats) as readonly (keyof Formats)[];

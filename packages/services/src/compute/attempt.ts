@@ -10,9 +10,11 @@ import { checkRange, encodingOf, type ReadStreamOptions } from '../files/options
 import { failureOf, type Outcome, type Put } from '../job-messages.ts';
 import { checkName, invalid } from '../limits.ts';
 import { checkPath } from '../state/path.ts';
+import { traceparentOf } from '../tracing.ts';
 import { bytesOf, fromStored, type StoredValue, toStored } from '../value.ts';
 import { failureOfThrown, finalOutcome, outcomeOfThrown } from './failure.ts';
 import type { TaskContext, TaskDefinition } from './task.ts';
+import type { TaskInput } from './task-runner.ts';
 
 /** The worker, as an attempt sees it. */
 export interface AttemptHost {
@@ -26,10 +28,22 @@ const progressBytesMax = 1_024;
 const putsMax = 1_000;
 const putBytesMax = 4 * 2 ** 20;
 
+/** Makes the span active in the task. Without a span, the task gets the trace of its job. */
+export function runInSpan(
+  task: TaskDefinition,
+  { input, trace, span }: TaskInput,
+  host: AttemptHost,
+): Promise<Outcome> {
+  const traceparent = span?.traceparent ?? (trace && traceparentOf(trace));
+  if (span === undefined) return runAttempt(task, input, host, traceparent);
+  return span.within(() => runAttempt(task, input, host, traceparent));
+}
+
 export async function runAttempt(
   task: TaskDefinition,
   input: StoredValue,
   host: AttemptHost,
+  traceparent?: string,
 ): Promise<Outcome> {
   const puts = new Map<string, Put>();
   let putBytes = 0;
@@ -39,6 +53,7 @@ export async function runAttempt(
   const { readFile, createReadStream } = readingThrough(host, awaitedReads, streams);
   const context: TaskContext = {
     jobId: host.jobId,
+    traceparent,
     readFile,
     createReadStream,
     get signal() {

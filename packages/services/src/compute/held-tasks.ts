@@ -17,9 +17,10 @@ import {
   type Report,
 } from '../job-messages.ts';
 import { bytesOfNews, firstBatch, itemBytes, putBytes } from '../state/batch.ts';
+import { beginAttemptSpan, isTracing } from '../tracing.ts';
 import { fromThread, type StoredValue, sizeOf } from '../value.ts';
 import { finalOutcome } from './failure.ts';
-import type { AbortCause, RunningAttempt, TaskRunner } from './task-runner.ts';
+import type { AbortCause, RunningAttempt, TaskInput, TaskRunner } from './task-runner.ts';
 import { startTimed } from './timed-attempt.ts';
 
 /** So much work is taken ahead for each thread. */
@@ -117,9 +118,17 @@ export class HeldTasks {
     return Math.max(0, this.#concurrency - this.#held);
   }
 
+  get unfinished(): readonly Waiting[] {
+    return [...[...this.#running].flatMap(({ tasks }) => tasks), ...this.#waiting];
+  }
+
+  /** At least the number of the tasks that have ended, and have not been reported. */
+  get unreported(): number {
+    return this.#backingOff.size + this.#reports.length;
+  }
+
   get jobs(): number[] {
-    const all = [...[...this.#running].flatMap(({ tasks }) => tasks), ...this.#waiting];
-    return [...new Set(all.map(({ assignment }) => assignment[assignmentAt.job]))];
+    return [...new Set(this.unfinished.map(({ assignment }) => assignment[assignmentAt.job]))];
   }
 
   add(assignments: readonly Assignment[]): void {
@@ -180,6 +189,8 @@ export class HeldTasks {
     };
     this.#drainTimers.push(this.#clock.after(drainMs, abortAll));
     for (const running of this.#running) this.#cut(running);
+    // Without a drain their calls are rejected before any timer fires, and that must not count as their failure.
+    if (drainMs === 0) abortAll();
     this.#releaseWaiting();
     for (const { report } of this.#backingOff.values()) report();
   }
@@ -232,7 +243,8 @@ export class HeldTasks {
   #startWaiting(): void {
     if (this.#isBackedUp) return;
     const firsts = this.#waiting.splice(0, this.#concurrency - this.#running.size);
-    const followersMax = Math.min(seriesMax, Math.floor(seriesMs / this.#meanMs)) - 1;
+    // A span has to begin with its task, which only the thread of a series would know.
+    const followersMax = isTracing() ? 0 : Math.min(seriesMax, Math.floor(seriesMs / this.#meanMs)) - 1;
     for (const [at, first] of firsts.entries()) {
       const share = Math.min(followersMax, Math.ceil(this.#waiting.length / (firsts.length - at)));
       let count = 0;
@@ -245,9 +257,7 @@ export class HeldTasks {
   #start(tasks: readonly [Waiting, ...Waiting[]]): void {
     const { [assignmentAt.module]: module, [assignmentAt.attemptTimeoutMs]: timeoutMs = 0 } =
       tasks[0].assignment;
-    const inputs = tasks.map(
-      ({ assignment }) => [assignment[assignmentAt.input], assignment[assignmentAt.jobId]] as const,
-    );
+    const inputs = tasks.map(({ assignment }) => beginInput(assignment));
     const onProgress = (value: StoredValue, at: number): void => {
       const task = tasks[at];
       if (task !== undefined) this.#progress.set(task.assignment, value);
@@ -265,7 +275,9 @@ export class HeldTasks {
       const eachMs = Math.min((this.#clock.nowMs() - startedAtMs) / count, 2 * waitsMsMax);
       this.#meanMs += (eachMs - this.#meanMs) * (1 - 0.75 ** count);
       this.#running.delete(running);
-      this.#finish(last, running.isAborted ? undefined : outcome);
+      const reported = running.isAborted ? undefined : outcome;
+      inputs[0]?.span?.end(reported);
+      this.#finish(last, reported);
       if (outcome !== undefined && outcome[0] !== 'complete' && outcome[1].isOfWorker === true)
         this.#releaseWaiting(({ assignment }) => assignment[assignmentAt.module] === module);
       this.#startWaiting();
@@ -322,6 +334,14 @@ export class HeldTasks {
   #report([job, index, attempt]: Assignment, news: News): void {
     this.addReport([job, index, attempt, withTypesMarked(news)]);
   }
+}
+
+/** Begins the span of the attempt, if this thread traces. */
+function beginInput(assignment: Assignment): TaskInput {
+  const jobId = assignment[assignmentAt.jobId] ?? undefined;
+  const trace = assignment[assignmentAt.trace] ?? undefined;
+  const span = beginAttemptSpan(assignment[assignmentAt.module], jobId, trace);
+  return { input: assignment[assignmentAt.input], jobId, trace, span };
 }
 
 /** A task with a timeout runs alone, because its timer has to know when it begins. */

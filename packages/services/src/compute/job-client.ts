@@ -11,6 +11,7 @@ export type OnProgress = (value: unknown, index: number) => void;
 
 export interface JobOrder extends JobTerms {
   readonly attemptTimeoutMs?: number | undefined;
+  readonly trace?: string | undefined;
 }
 
 /** The final outcome of a task. */
@@ -30,7 +31,7 @@ export class JobClient {
 
   constructor(
     lifetime: Lifetime,
-    { attemptTimeoutMs, ...terms }: JobOrder,
+    { attemptTimeoutMs, trace, ...terms }: JobOrder,
     inputs: readonly StoredValue[],
     call: Call,
   ) {
@@ -39,10 +40,11 @@ export class JobClient {
     this.#terms = terms;
     this.#call = call;
     this.#submitted = inputs.length;
+    const traced: [trace?: string] = trace === undefined ? [] : [trace];
     this.#number = this.#proposeApart(
       attemptTimeoutMs === undefined
-        ? [commandKind.openJob, terms, inputs]
-        : [commandKind.openTimedJob, terms, inputs, attemptTimeoutMs],
+        ? [commandKind.openJob, terms, inputs, ...traced]
+        : [commandKind.openTimedJob, terms, inputs, attemptTimeoutMs, ...traced],
     );
     this.#number.then(
       () => {

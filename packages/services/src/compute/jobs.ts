@@ -20,6 +20,7 @@ import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../limits.ts';
 import { commandKind } from '../message.ts';
 import { openRoot } from '../shard/layout.ts';
+import { activeTrace } from '../tracing.ts';
 import { fromStored, type StoredValue, toStored } from '../value.ts';
 import { OwnWorkers } from './draining.ts';
 import { replacementsOf } from './event-loop/app-tasks.ts';
@@ -40,6 +41,7 @@ import {
   type ScheduleInfo,
   type ScheduleOptions,
 } from './queue/queue-options.ts';
+import { keepWarningOfUnservedQueues } from './queue/unserved-queues.ts';
 import { requireWorkers } from './require-workers.ts';
 import type { TaskDefinition, TaskUrl } from './task.ts';
 import { checkAttemptTimeout } from './timed-attempt.ts';
@@ -192,6 +194,7 @@ export class Jobs implements AsyncDisposable {
         : new ProcessWorker(cluster, argument, plan);
     if (workers instanceof ProcessWorker || !isClient(cluster)) warnOfBypassedModules(cluster, plan);
     void keepReleasingAbandonedJobs(root);
+    void keepWarningOfUnservedQueues(root);
     return new Jobs(new Lifetime(root, 'Jobs'), workers, argument.concurrency, cluster);
   }
 
@@ -449,7 +452,8 @@ export class Jobs implements AsyncDisposable {
   /**
    * Closes this object and drains the workers of this process: they take no further tasks, and the running ones get
    * `drainMs` to finish. The rest are aborted, get a second to clean up, and are handed back without using up a retry.
-   * Jobs of this object that have no `id` and have not finished by then are cancelled.
+   * Jobs of this object that have no `id` and have not finished by then are cancelled. With `threads: false`,
+   * this object accepts calls until the drain is over, because its tasks may use it.
    *
    * Without `drainMs`, the workers keep running if others may depend on them: while another `Jobs` of this cluster is
    * open, and in a shared directory. With `drainMs` they stop for every `Jobs` of this process, until the next
@@ -469,7 +473,9 @@ export class Jobs implements AsyncDisposable {
     const start = async (own: CallOptions): Promise<void> => {
       const isLast = !this.#isReleased && this.#ownWorkers?.release() === true;
       this.#isReleased = true;
-      this.#lifetime.stopAdmitting();
+      // Tasks on the event loop may need this object to finish.
+      if (!(this.#workers instanceof ProcessWorker) || this.#workers.plan.threads)
+        this.#lifetime.stopAdmitting();
       isDraining = isLast || drainMs !== undefined || this.#workers instanceof ProcessWorker;
       const drained = isDraining
         ? this.#drain(drainMs ?? 0).finally(() => {
@@ -499,6 +505,7 @@ export class Jobs implements AsyncDisposable {
     const { clock, stopped } = this.#lifetime.group;
     const workers = this.#workers;
     await (workers instanceof ProcessWorker ? workers.close(drainMs) : this.#ownWorkers?.drain(drainMs));
+    this.#lifetime.stopAdmitting();
     if (drainMs > 0 && this.#calls > 0 && !stopped.aborted)
       await inTime(clock, lastResultsMsMax, this.#callsEnded.changed(), () => undefined);
   }
@@ -540,7 +547,7 @@ export class Jobs implements AsyncDisposable {
     checkWhole('retries', retries, 0, 100);
     checkAttemptTimeout(attemptTimeoutMs);
     if (onProgress !== undefined) checkFunction('onProgress', onProgress);
-    return { module: this.#queues.moduleOf(task), retries, attemptTimeoutMs };
+    return { module: this.#queues.moduleOf(task), retries, attemptTimeoutMs, trace: activeTrace() };
   }
 
   async *#map<Out>(work: Work, inputs: Source | SourceData, options: MapOptions): AsyncGenerator<Out> {
@@ -641,7 +648,7 @@ async function suspendEarlierJobs(root: ServiceGroup, call: Call): Promise<void>
   haveSuspended.add(root);
 }
 
-type Work = Pick<JobOrder, 'module' | 'retries' | 'attemptTimeoutMs'>;
+type Work = Pick<JobOrder, 'module' | 'retries' | 'attemptTimeoutMs' | 'trace'>;
 type Owner = Omit<JobTerms, keyof Work>;
 
 function ownedById(id: string, module: string, input: StoredValue): Owner {

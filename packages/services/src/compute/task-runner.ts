@@ -2,6 +2,7 @@
 
 import { CodedError } from '@quorate/core';
 import type { Outcome } from '../job-messages.ts';
+import type { AttemptSpan } from '../tracing.ts';
 import type { StoredValue } from '../value.ts';
 
 /** How long the module of a task may take to load. */
@@ -38,7 +39,14 @@ export interface RunningAttempt {
   abort(cause: AbortCause): void;
 }
 
-export type TaskInput = readonly [input: StoredValue, jobId: string | undefined];
+export interface TaskInput {
+  readonly input: StoredValue;
+  readonly jobId: string | undefined;
+  /** What the job carries. */
+  readonly trace: string | undefined;
+  /** Only a single task gets one from its worker, which also ends it. */
+  readonly span: AttemptSpan | undefined;
+}
 
 export interface TaskRunner {
   /**

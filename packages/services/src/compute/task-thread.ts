@@ -3,14 +3,15 @@ import { MessageChannel, type MessagePort, parentPort } from 'node:worker_thread
 import { loadModule, systemClock, type Timer } from '@quorate/core';
 import type { ByteRange } from '../files/download.ts';
 import type { Outcome } from '../job-messages.ts';
+import { beginAttemptSpan, joinAttemptSpan } from '../tracing.ts';
 import type { StoredValue } from '../value.ts';
-import { type AttemptHost, runAttempt } from './attempt.ts';
+import { type AttemptHost, runInSpan } from './attempt.ts';
 import { outcomeOfFailedLoad } from './failure.ts';
 import { loadTasksFrom, moduleUrlOf } from './module-path.ts';
 import { receiveBytes } from './ports/byte-port.ts';
 import { mayBeginAfter, type SeriesLink, type ThreadAnswer } from './ports/series.ts';
 import { asTask, type TaskDefinition } from './task.ts';
-import { type AbortCause, abortReasonOf, loadingMsMax } from './task-runner.ts';
+import { type AbortCause, abortReasonOf, loadingMsMax, type TaskInput } from './task-runner.ts';
 
 export interface ThreadOrder {
   /** Tells the orders of one pool apart. */
@@ -18,6 +19,9 @@ export interface ThreadOrder {
   readonly module: string;
   readonly inputs: readonly StoredValue[];
   readonly jobIds: readonly (string | undefined)[];
+  readonly traces: readonly (string | undefined)[];
+  /** Of the span of a single task, if the worker reports it. */
+  readonly traceparent: string | undefined;
   /** Undefined for a single task. */
   readonly series: SeriesLink | undefined;
   /** See `WorkerSettings`. */
@@ -47,6 +51,8 @@ export default async function runOrder({
   module,
   inputs,
   jobIds,
+  traces,
+  traceparent,
   series,
   root,
   appRoot,
@@ -66,20 +72,25 @@ export default async function runOrder({
   Atomics.store(hasBegun, 0, 1);
   if (isTimed) tellNode({ type: 'begin', run });
   for (let at = 0; ; at++) {
-    const answer = await answerOf(task, inputs[at] as StoredValue, jobIds[at], run, at);
+    const [jobId, trace] = [jobIds[at], traces[at]];
+    const span =
+      traceparent === undefined
+        ? beginAttemptSpan(module, jobId, trace)
+        : joinAttemptSpan(traceparent, trace);
+    const answer = await answerOf(task, { input: inputs[at] as StoredValue, jobId, trace, span }, run, at);
     if (series === undefined || at + 1 === inputs.length || !mayBeginAfter(series, at, answer)) return answer;
   }
 }
 
 async function answerOf(
   task: TaskDefinition,
-  input: StoredValue,
-  jobId: string | undefined,
+  input: TaskInput,
   run: number,
   at: number,
 ): Promise<ThreadAnswer> {
-  using host = new NodeLink(jobId, run, at);
-  const outcome = await runAttempt(task, input, host);
+  using host = new NodeLink(input.jobId, run, at);
+  const outcome = await runInSpan(task, input, host);
+  input.span?.end(outcome);
   if (host.abortCause === 'timeout') {
     // Whatever the task was waiting for may still be open, and must not stay behind for the next task.
     tellNode({ type: 'end-thread', run });

@@ -13,6 +13,11 @@ export interface TaskContext {
    */
   readonly jobId?: string | undefined;
   /**
+   * The W3C header `traceparent` for the requests that the task makes. It names the span of this attempt, or that of the
+   * job's caller if the attempt has none. It is undefined if neither is traced: see {@link enableTracing}.
+   */
+  readonly traceparent?: string | undefined;
+  /**
    * Aborts when the job is cancelled, the attempt has timed out, the worker shuts down, or the task has been
    * reassigned to another node. The task's thread is terminated one second later. With `threads: false`, the
    * attempt ends then, and whatever the task still returns or puts is discarded.

@@ -103,7 +103,7 @@ export class WorkerLoop {
       await worker.work();
     } catch (error) {
       if (hasCode(error, 'ERR_LEASE_EXPIRED'))
-        warn('the job worker has lost its lease, so its tasks run again', messageOf(error));
+        warn('the job worker has lost its lease, so its tasks run again', this.#causeOfLoss(worker, error));
       throw error;
     } finally {
       this.#worker = undefined;
@@ -111,6 +111,15 @@ export class WorkerLoop {
         this.#keptThread = cluster.clock.after(threadKeptMs, () => void this.#endThreads());
       else await this.#endThreads();
     }
+  }
+
+  #causeOfLoss({ blockedMs }: Worker, error: unknown): string {
+    if (blockedMs === 0) return messageOf(error);
+    const { ttlMs, concurrency } = this.#parts.settings;
+    return (
+      `its event loop was blocked for ${blockedMs} ms. Raise ttlMs (now ${ttlMs}). With threads: false, the computations ` +
+      `of all running tasks add up, so you can also lower concurrency (now ${concurrency})`
+    );
   }
 
   async #endThreads(): Promise<void> {

@@ -9,15 +9,23 @@ import { pause, type RareWarnings, whenAborted } from '@quorate/core/internal';
 import { isMemoryFull } from '../adds-data.ts';
 import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import { type Assignment, assignmentAt, type Failure, type Report, type Taken } from '../job-messages.ts';
+import {
+  type Assignment,
+  assignmentAt,
+  type Failure,
+  type Report,
+  type Suspect,
+  type Taken,
+} from '../job-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { type Command, commandKind, type Query } from '../message.ts';
 import { turnsAfter } from '../queue-messages.ts';
 import { failureText } from './failure.ts';
 import { HeldTasks } from './held-tasks.ts';
+import { type Allowance, Isolation } from './isolation.ts';
 import { SkippedModules } from './queue/skipped-modules.ts';
 import { ShardedPuts } from './sharded-puts.ts';
-import type { TaskRunner } from './task-runner.ts';
+import { graceMs, type TaskRunner } from './task-runner.ts';
 import { Wakeup } from './wakeup.ts';
 import type { WorkerSettings } from './worker-settings.ts';
 
@@ -30,6 +38,8 @@ const idleMsMax = 5_000;
 /** It takes no tasks while so many completed ones wait for their transactions. */
 const transactionsMax = 64;
 const memoryPauseMs = 500;
+/** During a rolling upgrade, how often it asks whether that is complete. */
+const versionEveryMs = 1_000;
 
 export interface WorkerParts {
   readonly cluster: GroupSource;
@@ -57,19 +67,26 @@ export class Worker {
   readonly #call: Call;
   readonly #wakeup = new Wakeup();
   readonly #tasks: HeldTasks;
+  readonly #isolation: Isolation;
   readonly #skipped: SkippedModules;
   /** In the order of their next turns. */
   #queues: WorkerParts['queues'];
   readonly #puts: ShardedPuts;
-  /** It uses the command of the first version until it learns that there are enqueued jobs. */
+  /** Whether the version in force has `workApart`. */
+  #worksApart = false;
+  #versionDueAtMs = 0;
+  /** Without `workApart`, it uses the command of the first version until it learns that there are enqueued jobs. */
   #knowsQueues: boolean;
   /** The next job is of a queue with a limit, and such jobs are not taken ahead. */
   #needsIdleThread = false;
   #mayFindTasks = true;
   #isReportDue = false;
+  #isLookDue = false;
   #hasWarnedOfMemory = false;
   #idleMsMax = idleMsMax;
   #busyAtMs: number;
+  /** The latest gap between two reviews that could have cost the lease. */
+  #stall = { durationMs: 0, untilMs: 0 };
 
   constructor({ cluster, root, runner, settings, queues, stopped, warn, failures }: WorkerParts) {
     this.#root = root;
@@ -85,6 +102,7 @@ export class Worker {
       () => this.#wakeup.wake(),
       (assignment, failure) => this.#noteFailure(assignment, failure),
     );
+    this.#isolation = new Isolation(root.clock, this.#tasks, settings.concurrency);
     this.#queues = queues;
     this.#knowsQueues = queues !== null;
     this.#puts = new ShardedPuts(cluster, root, this.#call);
@@ -110,6 +128,12 @@ export class Worker {
     }
   }
 
+  /** For how long the event loop was blocked lately, if that can explain a lost lease; otherwise 0. */
+  get blockedMs(): number {
+    const { durationMs, untilMs } = this.#stall;
+    return this.#root.clock.nowMs() - untilMs < this.#ttlMs + graceMs ? Math.round(durationMs) : 0;
+  }
+
   endWhenIdle(): void {
     this.#idleMsMax = 0;
   }
@@ -129,7 +153,7 @@ export class Worker {
   #noteFailure(assignment: Assignment, failure: Failure): void {
     const { [assignmentAt.module]: module, [assignmentAt.jobId]: jobId } = assignment;
     if (failure.isOfWorker === true && this.#knowsQueues) this.#skipped.add(module, failure.message);
-    else if (jobId !== undefined)
+    else if (typeof jobId === 'string')
       this.#failures.warn(
         module,
         `the task ${module} has failed in an attempt of the job ${JSON.stringify(jobId)}: ${failureText(failure)}`,
@@ -141,14 +165,31 @@ export class Worker {
     for (;;) {
       call.throwIfAborted();
       const isEmpty = tasks.isEmpty && this.#puts.count === 0;
-      // A new worker would know nothing of the skipped modules, and try them immediately.
-      if (!isEmpty || this.#skipped.current.length > 0) this.#busyAtMs = clock.nowMs();
-      const takes = this.#mayFindTasks && this.#wanted > 0 && (!this.#needsIdleThread || tasks.idle > 0);
+      // A new worker would try the skipped modules immediately, and would begin the wait for a rival anew.
+      if (!isEmpty || this.#skipped.current.length > 0 || this.#isolation.isSuspectNext)
+        this.#busyAtMs = clock.nowMs();
+      const wants = this.#mayFindTasks && this.#wanted > 0 && (!this.#needsIdleThread || tasks.idle > 0);
+      const takes = wants && this.#isolation.allowance(this.#puts.count).count > 0;
       if ((tasks.isRunningLow && (takes || tasks.hasReports)) || (this.#isReportDue && tasks.hasReports))
         await this.#exchange(lease);
       else if (isEmpty && clock.nowMs() - this.#busyAtMs >= this.#idleMsMax) return;
+      else if (wants && this.#isolation.isSuspectNext && this.#isLookDue) await this.#lookAtSuspect();
       else await this.#wakeup.changed();
     }
+  }
+
+  /** Another worker may have taken the suspect for which this one makes room. A query tells that without a log entry. */
+  async #lookAtSuspect(): Promise<void> {
+    this.#isLookDue = false;
+    const query: Query = ['nextSuspect', this.#queues, this.#skipped.current];
+    this.#isolation.noteNext(await this.#ask<Suspect | null>(query));
+  }
+
+  /** A session reads a state that has its own takes. */
+  #ask<Answer>(query: Query): Promise<Answer> {
+    return this.#call.step((options) =>
+      this.#root.query<Answer>(query, { ...options, consistency: 'session' }),
+    );
   }
 
   get #wanted(): number {
@@ -156,6 +197,10 @@ export class Worker {
   }
 
   async #exchange(lease: number): Promise<void> {
+    if (!this.#worksApart && this.#root.clock.nowMs() >= this.#versionDueAtMs) {
+      this.#worksApart = await this.#root.supports(['nextSuspect', null, []], this.#call);
+      this.#versionDueAtMs = this.#root.clock.nowMs() + versionEveryMs;
+    }
     this.#isReportDue = false;
     const all = this.#tasks.takeReports();
     const withPuts = new Set(await this.#puts.among(all));
@@ -163,14 +208,17 @@ export class Worker {
     const skipped = this.#skipped.current;
     const skips =
       skipped.length > 0 && (await this.#root.supports(['hasJobsExcept', null, skipped], this.#call));
-    const count = this.#wanted;
-    const command = this.#commandOf(lease, reports, count, skips ? skipped : undefined);
-    const { assignments, hasMore, hasJobs, lastQueue } = await this.#propose(command);
+    const allowance = this.#isolation.allowance(this.#puts.count + withPuts.size);
+    const count = Math.min(this.#wanted, allowance.count);
+    const command = this.#commandOf(lease, reports, { ...allowance, count }, skips ? skipped : undefined);
+    const { assignments, hasMore, hasJobs, lastQueue, suspect = null } = await this.#propose(command);
     // After the other reports, because the last progress of a task comes before its result.
     for (const report of withPuts) void this.#commit(report);
     this.#needsIdleThread = this.#knowsQueues && hasMore && count > 0 && assignments.length === 0;
     this.#knowsQueues ||= hasJobs === true;
     if (this.#queues !== null && lastQueue !== undefined) this.#queues = turnsAfter(this.#queues, lastQueue);
+    this.#isolation.noteTaken(assignments);
+    this.#isolation.noteNext(suspect);
     this.#tasks.add(assignments);
     if (hasMore || !this.#mayFindTasks) return;
     this.#mayFindTasks = false;
@@ -201,11 +249,12 @@ export class Worker {
   #commandOf(
     lease: number,
     reports: readonly Report[],
-    count: number,
+    { count, lossesMax, ignoresRivals }: Allowance,
     skipped: readonly string[] | undefined,
   ): Command {
-    if (!this.#knowsQueues) return [commandKind.work, lease, reports, count];
     const fields = [lease, reports, count, this.#tasks.idle, this.#queues] as const;
+    if (this.#worksApart) return [commandKind.workApart, ...fields, skipped ?? [], lossesMax, ignoresRivals];
+    if (!this.#knowsQueues) return [commandKind.work, lease, reports, count];
     return skipped === undefined
       ? [commandKind.workOn, ...fields]
       : [commandKind.workExcept, ...fields, skipped];
@@ -215,9 +264,7 @@ export class Worker {
   async #pollWhileSkipping(): Promise<void> {
     const [call, root] = [this.#call, this.#root];
     for (let skipped = this.#skipped.current; skipped.length > 0; skipped = this.#skipped.current) {
-      const query: Query = ['hasJobsExcept', this.#queues, skipped];
-      if (await call.step((options) => root.query<boolean>(query, { ...options, consistency: 'session' })))
-        return;
+      if (await this.#ask<boolean>(['hasJobsExcept', this.#queues, skipped])) return;
       await call.step(() => pause(root.clock, reviewEveryMs, call.signal));
     }
   }
@@ -229,9 +276,13 @@ export class Worker {
   }
 
   async #reviewOften(): Promise<void> {
-    const { signal } = this.#call;
+    const [{ signal }, { clock }] = [this.#call, this.#root];
     while (!signal.aborted) {
-      await pause(this.#root.clock, reviewEveryMs, signal);
+      const sinceMs = clock.nowMs();
+      await pause(clock, reviewEveryMs, signal);
+      const untilMs = clock.nowMs();
+      if (untilMs - sinceMs > this.#ttlMs / 2) this.#stall = { durationMs: untilMs - sinceMs, untilMs };
+      this.#isLookDue = true;
       this.#tasks.review();
       this.#isReportDue = this.#tasks.hasReports;
       this.#wakeup.wake();
@@ -243,12 +294,7 @@ export class Worker {
       await this.#call.step(() => pause(this.#root.clock, pauseMs, this.#call.signal));
       const { jobs } = this.#tasks;
       pauseMs = Math.max(reviewEveryMs, jobs.length / checkedJobsPerMs);
-      if (jobs.length === 0) continue;
-      // A session reads a state that has its own takes, so a job that is missing there has ended.
-      const ended = await this.#call.step((options) =>
-        this.#root.query<number[]>(['endedJobs', jobs], { ...options, consistency: 'session' }),
-      );
-      this.#tasks.drop(ended);
+      if (jobs.length > 0) this.#tasks.drop(await this.#ask<number[]>(['endedJobs', jobs]));
     }
   }
 }

@@ -8,6 +8,9 @@ export const itemBytes = 1_024;
 /** Counted for each put, so that small ones are bounded in number too. */
 export const putBytes = itemBytes / 4;
 
+/** One log entry makes at most so many jobs due, and removes at most so many, because it holds the thread of its nodes. */
+export const stepsMax = 1_024;
+
 /** The first items that fit, and at least one if there is one. */
 export function firstBatch<Item>(items: Iterable<Item>, sizeOf: (item: Item) => number): Item[] {
   const batch: Item[] = [];

@@ -5,13 +5,15 @@
  * attempt that is not the current one, finds nothing to change.
  */
 import { NotYet } from '@quorate/consensus';
+import { wallSkewMsMax } from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
+import { isTrace } from '../carried-trace.ts';
 import { chained } from '../collections/lazy-rows.ts';
+import { RankedSet } from '../collections/ranked-set.ts';
 import { SavedMap } from '../collections/saved-map.ts';
 import {
   type Assignment,
   type Failure,
-  failureOf,
   idOfKey,
   type JobEvent,
   type JobNews,
@@ -19,12 +21,14 @@ import {
   type Put,
   type Report,
   type Taken,
+  withHistory,
 } from '../job-messages.ts';
 import { type Refusal, refusal } from '../message.ts';
 import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
-import { firstBatch } from './batch.ts';
+import { firstBatch, stepsMax } from './batch.ts';
 import { Deadlines } from './deadlines.ts';
 import { Job, type JobRecord, type JobRow, type Task } from './job.ts';
+import { failureAfter, type WorkerEnd } from './lost-workers.ts';
 import type { MachineContext } from './machine-context.ts';
 
 export type JobTableRow =
@@ -32,8 +36,12 @@ export type JobTableRow =
   | readonly ['task', task: Task]
   | readonly ['event', job: number, event: JobEvent]
   | readonly ['record', job: number, record: JobRecord]
+  | readonly ['expiry', job: number, expiresAtMs: number]
+  | readonly ['trace', job: number, trace: string]
   | readonly ['turn', job: number]
   | readonly ['suspended', job: number];
+
+export type RunningTask = Readonly<Pick<Task, 'worker' | 'losses'>>;
 
 export type TimeoutRow = readonly [job: number, attemptTimeoutMs: number];
 
@@ -42,7 +50,6 @@ export type WritePuts = (puts: readonly Put[]) => Failure | undefined;
 
 // These decide the results of commands, so they never change.
 export const resultKeptMs = 3_600_000;
-export const lossesMax = 10;
 export const backOffMs = { first: 100, max: 10_000 };
 
 export const queuedTopic = 'jobs/queued';
@@ -58,7 +65,9 @@ export class JobTable {
   readonly #turns = new SavedMap<number, Job>();
   /** The jobs that get no turn until their caller has shown that it is alive. */
   readonly #suspended = new SavedMap<number, Job>();
+  /** The results, by `endsAtMs` or by `expiresAtMs`. */
   readonly #deadlines = new Deadlines<number>();
+  readonly #expiring = new RankedSet();
 
   constructor(context: MachineContext, writePuts: WritePuts) {
     this.#context = context;
@@ -68,13 +77,19 @@ export class JobTable {
   // --- callers ----------------------------------------------------------------------------------
 
   /** @returns the number of the job, which no other has or will have */
-  open(terms: JobTerms, inputs: readonly StoredValue[], attemptTimeoutMs?: number): number | Refusal {
+  open(
+    terms: JobTerms,
+    inputs: readonly StoredValue[],
+    attemptTimeoutMs?: number,
+    trace?: unknown,
+  ): number | Refusal {
     const known = this.#byKey.get(terms.key);
     if (known === undefined) {
       const job = new Job([this.#context.nextRevision(), terms, 0, 0, null]);
       job.attemptTimeoutMs = attemptTimeoutMs;
       const { version, wall } = this.#context;
       if (terms.lease === 0 && version >= 2) job.record = { openedAtMs: wall.startMs };
+      if (version >= 7 && isTrace(trace)) job.trace = trace;
       this.#addJob(job);
       this.#addInputs(job, inputs);
       return job.number;
@@ -95,7 +110,7 @@ export class JobTable {
   /** Cancels what is unfinished. The result of a job with an id stays, or its effect could be had twice. */
   end(number: number): void {
     const job = this.#jobs.get(number);
-    if (job?.endsAtMs === null) this.remove(job);
+    if (job?.endsAtMs === null && job.expiresAtMs === undefined) this.remove(job);
   }
 
   /** In the order of their numbers. */
@@ -132,11 +147,24 @@ export class JobTable {
 
   // --- workers ----------------------------------------------------------------------------------
 
-  take(worker: number, count: number): Taken {
-    const assignments = firstBatch(this.#inTurns(count), ({ input }) => sizeOf(input)).map((task) =>
-      this.#assign(task, worker),
+  /** @param lossesMax only from `workApart` */
+  take(worker: number, count: number, lossesMax?: number): Taken {
+    const assignments = firstBatch(this.#inTurns(count, lossesMax), ({ input }) => sizeOf(input)).map(
+      (task) => {
+        const plain = this.#assign(task, worker);
+        return lossesMax === undefined ? plain : withHistory(plain, task.losses, this.#jobOf(task).trace);
+      },
     );
     return { assignments, hasMore: this.#turns.size > 0 };
+  }
+
+  /** Of the task that has the next turn; 0 if there is none. */
+  get nextLosses(): number {
+    return this.#turns.first?.queued.first()?.[1].losses ?? 0;
+  }
+
+  *attempts(): Generator<RunningTask> {
+    for (const tasks of this.#byWorker.values()) yield* tasks;
   }
 
   report([number, index, attempt, news]: Report): void {
@@ -193,17 +221,40 @@ export class JobTable {
       this.remove(this.#jobOf({ job }));
   }
 
+  /** By the wall clock. Removals wait for a full second, so that jobs which finished together share an entry. */
+  get dueAtMs(): number {
+    return Math.ceil(this.#expiring.firstRank / 1_000) * 1_000;
+  }
+
+  dropExpiredResults(): void {
+    const { nowMs } = this.#context.wall;
+    for (let steps = 0; steps < stepsMax && this.#expiring.firstRank <= nowMs; steps++)
+      this.remove(this.#jobOf({ job: this.#expiring.first as number }));
+  }
+
+  /** See `QueueTable.timeAdvanced`. */
+  timeAdvanced(formerMs: number): void {
+    const { startMs } = this.#context.wall;
+    if (startMs - formerMs <= wallSkewMsMax) return;
+    const doubtful = this.#expiring.range(
+      formerMs + 1 + resultKeptMs,
+      startMs - wallSkewMsMax + resultKeptMs,
+    );
+    for (const job of [...doubtful]) this.#expireAt(this.#jobOf({ job }), startMs + resultKeptMs);
+  }
+
   /** The jobs of a caller end, and the tasks of a worker go to others. */
-  leaseEnded(lease: number, cause: 'expired' | 'revoked'): void {
+  leaseEnded(lease: number, end: WorkerEnd): void {
     for (const job of this.#byCaller.get(lease) ?? []) this.remove(job);
     // Sorted, because a replica that has restored a snapshot has them in another order.
     const tasks = [...(this.#byWorker.get(lease) ?? [])].sort((a, b) => a.job - b.job || a.index - b.index);
     for (const task of tasks) {
       const job = this.#jobOf(task);
-      if (cause === 'expired') task.losses += 1;
-      if (task.losses < lossesMax) this.#queue(task);
+      if (end !== 'revoked') task.losses += 1;
+      const failure = failureAfter(end, task.losses);
+      if (failure === undefined) this.#queue(task);
       else {
-        job.addFailure(task, 'fail', failureOf(`its worker was lost ${lossesMax} times`));
+        job.addFailure(task, 'fail', failure);
         this.#finish(task);
       }
     }
@@ -230,6 +281,8 @@ export class JobTable {
         ...row[2],
         ...('input' in row[2] && { input: ownCopyOf(row[2].input ?? null) }),
       };
+    else if (row[0] === 'expiry') this.#expireAt(this.#jobOf({ job: row[1] }), row[2]);
+    else if (row[0] === 'trace') this.#jobOf({ job: row[1] }).trace = row[2];
     else if (row[0] === 'turn') this.#turns.set(row[1], this.#jobOf({ job: row[1] }));
     else if (row[0] === 'suspended') this.#suspended.set(row[1], this.#jobOf({ job: row[1] }));
     else {
@@ -284,11 +337,11 @@ export class JobTable {
   }
 
   /** A task leaves the queue when the one after it is asked for, so one that does not fit into a batch stays. */
-  *#inTurns(count: number): Generator<Task> {
+  *#inTurns(count: number, lossesMax = Number.POSITIVE_INFINITY): Generator<Task> {
     let left = count;
     for (let job = this.#turns.first; job !== undefined; job = this.#turns.first) {
       const [, task] = job.queued.first() ?? [];
-      if (left-- <= 0 || task === undefined) return;
+      if (left-- <= 0 || task === undefined || task.losses > lossesMax) return;
       yield task;
       job.queued.delete(task.index);
       this.#turns.delete(job.number);
@@ -337,8 +390,15 @@ export class JobTable {
     entry.notify(topicOf(job.number));
     if (job.terms.lease !== 0) return;
     if (version >= 2) job.recordEnd(task, wall.startMs);
+    if (version >= 7) return this.#expireAt(job, wall.startMs + resultKeptMs);
     job.endsAtMs = entry.leaseTimeMs + resultKeptMs;
     this.#deadlines.add(job.endsAtMs, job.number);
+  }
+
+  #expireAt(job: Job, atMs: number): void {
+    if (job.expiresAtMs !== undefined) this.#expiring.delete(job.expiresAtMs, job.number);
+    job.expiresAtMs = atMs;
+    this.#expiring.add(atMs, job.number);
   }
 
   remove(job: Job): void {
@@ -349,6 +409,7 @@ export class JobTable {
     this.#turns.delete(job.number);
     this.#suspended.delete(job.number);
     if (job.endsAtMs !== null) this.#deadlines.delete(job.endsAtMs, job.number);
+    if (job.expiresAtMs !== undefined) this.#expiring.delete(job.expiresAtMs, job.number);
     this.#context.entry.notify(topicOf(job.number));
   }
 }
@@ -356,6 +417,8 @@ export class JobTable {
 function rowsOfJob(job: Job): JobTableRow[] {
   const rows: JobTableRow[] = [['job', job.row]];
   if (job.record !== undefined) rows.push(['record', job.number, job.record]);
+  if (job.expiresAtMs !== undefined) rows.push(['expiry', job.number, job.expiresAtMs]);
+  if (job.trace !== undefined) rows.push(['trace', job.number, job.trace]);
   for (const task of job.tasks.values()) rows.push(['task', { ...task }]);
   for (const event of job.events.values()) rows.push(['event', job.number, event]);
   return rows;

@@ -46,8 +46,11 @@ export class Job {
   readonly events = new Map<number, JobEvent>();
   /** How many inputs it was given. */
   submitted: number;
-  /** When the result of a job with an id goes; null until there is one. */
+  /** The lease time at which a result goes that was stored before version 7. Otherwise it is null. */
   endsAtMs: number | null;
+  /** The wall time at which a later result goes. */
+  expiresAtMs: number | undefined;
+  trace: string | undefined;
   attemptTimeoutMs: number | undefined;
   record: JobRecord | undefined;
   #lastPosition: number;

@@ -111,6 +111,7 @@ export class ServicesState {
       case commandKind.work:
       case commandKind.workOn:
       case commandKind.workExcept:
+      case commandKind.workApart:
         return this.#queues.growsBy(command[2]) > 0;
       case commandKind.schedule:
         return !this.#queues.hasSchedule(command[1]);
@@ -258,10 +259,11 @@ export class ServicesState {
       case commandKind.openTimedJob: {
         const [, terms, inputs] = command;
         const timeoutMs = command[0] === commandKind.openTimedJob ? command[3] : undefined;
+        const trace = command[0] === commandKind.openTimedJob ? command[4] : command[3];
         return (
           this.#leases.check(terms.lease || undefined) ??
           this.#queues.checkNotEnqueued(terms.key, terms.hash) ??
-          this.#jobs.open(terms, inputs, timeoutMs)
+          this.#jobs.open(terms, inputs, timeoutMs, trace)
         );
       }
       case commandKind.submit:
@@ -297,6 +299,9 @@ export class ServicesState {
       case commandKind.enqueueLocal:
       case commandKind.replaceModule:
         this.#requireVersion(6, command);
+        return this.#queues.apply(command);
+      case commandKind.workApart:
+        this.#requireVersion(7, command);
         return this.#queues.apply(command);
       case commandKind.commitWithJobs:
         return this.#queues.commitWith(command[1], () => this.#commit(command[2], entry));
@@ -394,6 +399,8 @@ export class ServicesState {
       case 'finishedJobs':
       case 'readyJobs':
       case 'hasJobsExcept':
+      case 'nextSuspect':
+      case 'unservedQueues':
       case 'waitingModule':
       case 'queues':
       case 'schedules':
@@ -638,7 +645,6 @@ export class ServicesState {
       this.#leases.end(lease);
       this.#participant.leaseEnded(lease);
       this.#tree.store.leaseEnded(lease);
-      this.#jobs.leaseEnded(lease, cause);
       this.#queues.leaseEnded(lease, cause);
     }
     this.#locks.leasesEnded(leases, cause);

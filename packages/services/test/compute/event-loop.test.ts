@@ -156,3 +156,50 @@ test('simulateCluster asks for the option, and imports a module without changing
     });
   expect((await simulate()).traceChecksum).toBe((await simulate()).traceChecksum);
 });
+
+test('a task can use its Jobs during a drain, and nothing can afterwards', () =>
+  inWorld(async ({ world, cluster }) => {
+    const enqueueLater = (): Promise<string> => jobs.enqueue(taskUrl, null, { id: 'next' });
+    const jobs = await Jobs.open(
+      cluster,
+      withTask(() => world.sleep(3_000).then(enqueueLater)),
+    );
+    const id = await jobs.enqueue(taskUrl, null, { retries: 0 });
+    await world.sleep(1_000);
+    await jobs.close({ drainMs: 20_000 });
+    await expect(enqueueLater()).rejects.toMatchObject({ code: 'ERR_STOPPED' });
+    await using reader = await Jobs.open(cluster, { work: [] });
+    expect(await reader.get(id)).toMatchObject({ state: 'completed', result: 'next', attempts: 1 });
+  }));
+
+test.each([
+  ['a drain', (jobs: Jobs) => jobs.close({ drainMs: 2_000 })],
+  ['close', (jobs: Jobs) => jobs.close()],
+  ['disposal', (jobs: Jobs) => jobs[Symbol.asyncDispose]()],
+])('%s uses up no retry of a task that waits for another job', (_, end) =>
+  inWorld(async ({ world, cluster }) => {
+    const jobs: Jobs = await Jobs.open(
+      cluster,
+      withTask(() => jobs.wait('other')),
+    );
+    await jobs.enqueue(taskUrl, null, { id: 'other', delayMs: 600_000 });
+    const id = await jobs.enqueue(taskUrl, null, { retries: 0 });
+    await world.sleep(1_000);
+    await end(jobs);
+    await using reader = await Jobs.open(cluster, { work: [] });
+    expect(await reader.get(id)).toMatchObject({ state: 'waiting', attempts: 0, error: undefined });
+  }),
+);
+
+test('a skip reaches the expiry of the result of run', () =>
+  simulateCluster({ seed: 1, faults: false, stateMachines: serviceStateMachines }, async (cluster) => {
+    let runs = 0;
+    const jobs = await Jobs.open(
+      cluster,
+      withTask(() => ++runs),
+    );
+    for (const expected of [1, 1, 2]) {
+      expect(await jobs.run(taskUrl, null, { id: 'rates' })).toBe(expected);
+      await cluster.skip(3_000_000);
+    }
+  }));

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { DurableActors, defineDurableActor, defineTask, Jobs, type Reply } from '../../src/index.ts';
 import { simulatedWorkerModules } from '../../src/internal.ts';
-import { inWorld, taskUrl } from './jobs-in-a-world.ts';
+import { inWorld, taskUrl, withTask } from './jobs-in-a-world.ts';
 
 const failing = defineTask(() => {
   const error = new TypeError('declined', { cause: new Error('the reason') });
@@ -69,4 +69,26 @@ test('a reply has the scalar properties of the error as its details', () =>
     expect(await orders.at('a').errors()).toEqual([
       { message: 'declined', code: 'E_CARD', details: { status: 409 } },
     ]);
+  }));
+
+test('a job that waits for its retry shows its module and due time, and its input on request', () =>
+  inWorld(async ({ world, cluster }) => {
+    await using jobs = await Jobs.open(
+      cluster,
+      withTask((input) => (input === 'good' ? 1 : Promise.reject(new Error('no')))),
+    );
+    await jobs.enqueue(taskUrl, { to: 'ada' }, { id: 'retried', retries: 100 });
+    await jobs.wait(await jobs.enqueue(taskUrl, 'good', { id: 'completed' }));
+    await expect(jobs.run(taskUrl, null, { id: 'run', retries: 0 })).rejects.toThrow('no');
+    await world.sleep(15_000);
+    const job = await jobs.get('retried');
+    expect(job).toMatchObject({
+      state: 'delayed',
+      module: expect.stringMatching(/no-such-file.js$/),
+      input: undefined,
+    });
+    expect(job?.dueAtMs).toBeGreaterThan(cluster.clock.wallMs());
+    expect(
+      await Promise.all(['retried', 'completed', 'run'].map((id) => jobs.get(id, { input: true }))),
+    ).toMatchObject([{ input: { to: 'ada' } }, { input: undefined, dueAtMs: undefined }, { input: null }]);
   }));

@@ -1,8 +1,10 @@
 // @module-tag slow
 /** Job queues with real processes and threads. */
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { Cluster } from '@quorate/consensus';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
@@ -51,6 +53,22 @@ test('when the owner and a guest are killed, each committed order has one job, w
   const times = await ticks();
   expect(times).toEqual([...new Set(times)].sort());
   expect(new Set(times.map((atMs) => atMs % 200)).size).toBe(1);
+});
+
+test('a job that kills its process fails in the end, and no other does', { timeout: 240_000 }, async ({
+  signal,
+}) => {
+  const command = [join(import.meta.dirname, 'deadly-process.mjs'), new Children(onTestFinished).folder];
+  let outcomes: string[] | undefined;
+  for (let starts = 0; outcomes === undefined; starts++) {
+    expect(starts).toBeLessThanOrEqual(10);
+    outcomes = await promisify(execFile)(process.execPath, command, { signal }).then(
+      ({ stdout }) => JSON.parse(stdout),
+      (error) => (error.signal === 'SIGKILL' ? undefined : Promise.reject(error)),
+    );
+  }
+  expect(outcomes[0]).toMatch(/its worker was lost 10 times/);
+  expect(new Set(outcomes.slice(1))).toEqual(new Set(['completed']));
 });
 
 test('a Jobs with `work` takes only those queues, reads files, and hands back its jobs when it is closed', async () => {

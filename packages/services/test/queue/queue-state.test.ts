@@ -266,14 +266,12 @@ async function runRandomQueueCommands(seed: number, restores: boolean, version =
     state.advanceWallTime({ ms, isAgreed: below(9) > 0 }, entry, below(2) === 0);
     if (state.wakeAtMs() <= ms) state.wake(entry);
     if (step % 30 === 0) lease = state.apply([commandKind.grant, 1_000], entry) as number;
-    const work = (): Command => [
-      commandKind.workOn,
-      lease,
-      reports(),
-      below(4),
-      below(3),
-      oneOf(null, ['mail', 'video']),
-    ];
+    const work = (): Command => {
+      const fields = [lease, reports(), below(4), below(3), oneOf(null, ['mail', 'video'])] as const;
+      return version < 7
+        ? [commandKind.workOn, ...fields]
+        : [commandKind.workApart, ...fields, [], below(4), false];
+    };
     const command = oneOf<() => Command>(
       work,
       work,
@@ -313,13 +311,20 @@ async function runRandomQueueCommands(seed: number, restores: boolean, version =
     state = new ServicesState(defaultHistoryLimits, version);
     await state.restore(snapshot);
   }
-  return JSON.stringify(told);
+  // Only queries have this field, and no log depends on them.
+  return JSON.stringify(told, (key, value) => (key === 'dueAtMs' ? undefined : value));
 }
 
-test.each([1, 2])(
-  'a replica that restores snapshots continues like one that never does, seed %i',
-  async (seed) => {
-    expect(await runRandomQueueCommands(seed, true)).toBe(await runRandomQueueCommands(seed, false));
+test.each([
+  [1, 4],
+  [2, 4],
+  [3, 7],
+])(
+  'a replica that restores snapshots continues like one that never does, seed %i, version %i',
+  async (seed, version) => {
+    expect(await runRandomQueueCommands(seed, true, version)).toBe(
+      await runRandomQueueCommands(seed, false, version),
+    );
   },
 );
 
@@ -329,6 +334,13 @@ test('the commands of queues have the results that they had when logs were writt
     expect(told).toContain(`"state":"${state}"`);
   expect(createHash('sha256').update(told).digest('hex')).toMatchInlineSnapshot(
     `"92caac9c922afd2161a83070d65721b0c61681bef2c1640b8b18378cf520fa72"`,
+  );
+});
+
+test('version 6 has the results that it has in 0.5.0', async () => {
+  const told = await runRandomQueueCommands(1, false, 6);
+  expect(createHash('sha256').update(told).digest('hex')).toBe(
+    '79596dd142deee0039f85b7b66817ca002c52b31aabb03af6ee6e9c0d0bb7493',
   );
 });
 

@@ -3,7 +3,7 @@ import type { Timer } from '@quorate/core';
 import { inNeutralScope, pause, RareWarnings } from '@quorate/core/internal';
 import { failureOf, type Outcome } from '../../job-messages.ts';
 import type { StoredValue } from '../../value.ts';
-import { type AttemptHost, runAttempt } from '../attempt.ts';
+import { type AttemptHost, runInSpan } from '../attempt.ts';
 import { NodeFiles, type TaskHost } from '../node-files.ts';
 import type { TaskDefinition } from '../task.ts';
 import {
@@ -60,14 +60,14 @@ export class EventLoopRunner implements TaskRunner {
     const runAll = async (): Promise<void> => {
       const task = await inNeutralScope(() => this.#load(module));
       if (!('run' in task)) return end(task);
-      for (const [at, [input, jobId]] of inputs.entries()) {
+      for (const [at, input] of inputs.entries()) {
         while (this.#yielding !== undefined) await this.#yielding;
         if (hasEnded) return;
         aborting = new AbortController();
         const { signal } = aborting;
         onBegin?.();
         const own = await this.#begin(task, input, {
-          jobId,
+          jobId: input.jobId,
           signal,
           progress: (value) => (hasEnded ? undefined : onProgress(value, at)),
           read: (path, range) => this.#files.read(path, range, signal),
@@ -89,7 +89,7 @@ export class EventLoopRunner implements TaskRunner {
         if (aborting === undefined) return end(undefined);
         grace ??= this.#context.clock.after(graceMs, () => {
           end(['fail', failureOf('the task has ignored its signal')]);
-          this.#warnOfIgnoredSignal(module, inputs[earlier.length]?.[1]);
+          this.#warnOfIgnoredSignal(module, inputs[earlier.length]?.jobId);
         });
         // The listeners of the signal are code of the task too.
         inNeutralScope(() => aborting?.abort(abortReasonOf(cause)));
@@ -101,10 +101,10 @@ export class EventLoopRunner implements TaskRunner {
     return Promise.resolve();
   }
 
-  #begin(task: TaskDefinition, input: StoredValue, host: AttemptHost): Promise<Outcome> {
+  #begin(task: TaskDefinition, input: TaskInput, host: AttemptHost): Promise<Outcome> {
     const { clock } = this.#context;
     const beganMs = clock.nowMs();
-    const outcome = inNeutralScope(() => runAttempt(task, input, host));
+    const outcome = inNeutralScope(() => runInSpan(task, input, host));
     this.#spentMs += clock.nowMs() - beganMs;
     if (this.#spentMs >= sliceMs)
       this.#yielding = pause(clock, 1).then(() => {

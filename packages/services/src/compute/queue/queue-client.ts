@@ -32,6 +32,7 @@ import {
   termAt,
   type Unplanned,
 } from '../../queue-messages.ts';
+import { activeTrace } from '../../tracing.ts';
 import { Attempt } from '../../transactions/transaction.ts';
 import {
   asEarlierReleases,
@@ -109,6 +110,7 @@ export class QueueClient {
         orders.push(isRepeated ? (order.with(orderAt.terms, null) as unknown as JobOrder) : order);
         return (
           order[orderAt.id].length +
+          (order[orderAt.trace]?.length ?? 0) +
           sizeOf(order[orderAt.input]) +
           (isRepeated ? 0 : terms[termAt.queue].length + terms[termAt.module].length)
         );
@@ -127,7 +129,9 @@ export class QueueClient {
       const stored = toStored(input);
       const { id = `${this.#idPrefix}-${(++this.#lastId).toString(36)}`, transaction, signal } = options;
       const hash = options.id === undefined ? '' : hashOfJob(terms[termAt.module], stored);
-      const order = [id, hash, stored, delayMs, runAtMs, terms] as const;
+      const plain = [id, hash, stored, delayMs, runAtMs, terms] as const;
+      const trace = activeTrace();
+      const order: JobOrder = trace === undefined ? plain : [...plain, trace];
       if (transaction === undefined) {
         if ('transaction' in options)
           warnOnce(

@@ -29,11 +29,12 @@ import {
   termAt,
 } from '../../queue-messages.ts';
 import { bytesOf, sizeOf } from '../../value.ts';
-import { bytesOfNews, firstBatch } from '../batch.ts';
+import { bytesOfNews, firstBatch, stepsMax } from '../batch.ts';
 import { type JobTable, queuedTopic, topicOf, type WritePuts } from '../job-table.ts';
 import type { LeaseTable } from '../lease-table.ts';
 import type { MachineContext } from '../machine-context.ts';
 import { keptUntilMs } from './awaited-jobs.ts';
+import { Dispatcher, type DispatcherRow } from './dispatcher.ts';
 import {
   finishedTopicOf,
   handedBackTopic,
@@ -41,7 +42,6 @@ import {
   QueueTable,
   type QueueTableRow,
   queueLimits,
-  stepsMax,
 } from './queue-table.ts';
 import {
   bytesOfJob,
@@ -62,8 +62,7 @@ export type QueuesRow =
   | readonly ['schedule', schedule: Schedule]
   | readonly ['outbox', name: string, lastNumber: number]
   | readonly ['localOutbox', name: string]
-  /** The tasks of `run` and `map` have the next turn. */
-  | readonly ['tasksFirst'];
+  | DispatcherRow;
 
 /** A page of a list and a step of `changeJobs` look at so many jobs at most. It decides results, so it never changes. */
 const scannedMax = 10_000;
@@ -83,12 +82,12 @@ export class JobQueues {
   readonly #leases: LeaseTable;
   readonly #tasks: JobTable;
   readonly #table: QueueTable;
+  readonly #dispatcher: Dispatcher;
   readonly #schedules: ScheduleTable;
   /** The number of the last job from each outbox of durable actors. It is kept for good, because a relay can be late. */
   readonly #lastByOutbox = new Map<string, number>();
   /** Any other outbox may be in another cluster, so its absence from this one proves nothing. */
   readonly #localOutboxes = new Set<string>();
-  #areTasksFirst = false;
 
   constructor(
     context: MachineContext,
@@ -100,6 +99,7 @@ export class JobQueues {
     this.#leases = parts.leases;
     this.#tasks = parts.tasks;
     this.#table = new QueueTable(context, parts.writePuts, limits);
+    this.#dispatcher = new Dispatcher(this.#table, parts.tasks);
   }
 
   apply(command: QueueCommand): unknown {
@@ -124,13 +124,18 @@ export class JobQueues {
         return refused;
       }
       case queueCommandKind.workOn:
-      case queueCommandKind.workExcept: {
+      case queueCommandKind.workExcept:
+      case queueCommandKind.workApart: {
         const [, lease, reports, count, idle, queues] = command;
         const names = queues === null ? null : namesSchema(queues, 'queues');
         const skipped = command[0] === queueCommandKind.workOn ? [] : namesSchema(command[6], 'modules');
         for (const report of reports) this.#report(report);
+        const demand = { lease, count, idle, queues: names, skipped };
         return (
-          this.#leases.check(integer()(lease, 'lease')) ?? this.#take(lease, count, idle, names, skipped)
+          this.#leases.check(integer()(lease, 'lease')) ??
+          (command[0] === queueCommandKind.workApart
+            ? this.#dispatcher.takeApart(demand, command[7], command[8])
+            : this.#dispatcher.take(demand))
         );
       }
       case queueCommandKind.changeJob:
@@ -176,7 +181,11 @@ export class JobQueues {
       case 'readyJobs':
         return this.hasReady(query[1]);
       case 'hasJobsExcept':
-        return this.#hasMore(query[1], query[2]);
+        return this.#dispatcher.hasMore(query[1], query[2]);
+      case 'nextSuspect':
+        return this.#dispatcher.nextSuspect(query[1], query[2]);
+      case 'unservedQueues':
+        return this.#dispatcher.unservedQueues();
       case 'waitingModule':
         return (
           this.#table.index.findWaitingModule((module) => query[1].includes(module)) ??
@@ -217,7 +226,7 @@ export class JobQueues {
 
   /** Whether a worker of these queues can take a task. Null stands for all queues. */
   hasReady(queues: readonly string[] | null): true | NotYet {
-    if (this.#hasMore(queues)) return true;
+    if (this.#dispatcher.hasMore(queues)) return true;
     return new NotYet(queuedTopic, ...(queues?.map(openTopicOf) ?? [{ prefix: openTopicOf('') }]));
   }
 
@@ -242,7 +251,7 @@ export class JobQueues {
   }
 
   leaseEnded(lease: number, cause: 'expired' | 'revoked'): void {
-    if (this.#table.holdsAttempts) this.#table.leaseEnded(lease, cause);
+    this.#dispatcher.leaseEnded(lease, cause);
   }
 
   // --- memory -----------------------------------------------------------------------------------
@@ -274,7 +283,7 @@ export class JobQueues {
 
   /** By the wall clock; 0 if work is left over. */
   get wakeAtMs(): number {
-    const dueAtMs = Math.min(this.#table.dueAtMs, this.#schedules.dueAtMs);
+    const dueAtMs = Math.min(this.#table.dueAtMs, this.#tasks.dueAtMs, this.#schedules.dueAtMs);
     return dueAtMs <= this.#context.wall.nowMs ? 0 : dueAtMs;
   }
 
@@ -287,10 +296,12 @@ export class JobQueues {
   /** @param formerMs the agreed time before this entry */
   timeAdvanced(formerMs: number): void {
     this.#table.timeAdvanced(formerMs);
+    this.#tasks.timeAdvanced(formerMs);
   }
 
   wake(): void {
     this.#table.advance();
+    this.#tasks.dropExpiredResults();
     this.#schedules.tick((schedule, atMs) => this.#createTick(schedule, atMs));
   }
 
@@ -307,7 +318,7 @@ export class JobQueues {
       mapped(this.#schedules.rows(), (schedule) => ['schedule', schedule]),
       Array.from(this.#lastByOutbox, (entry) => ['outbox', ...entry] as const),
       Array.from(this.#localOutboxes, (name) => ['localOutbox', name] as const),
-      this.#areTasksFirst ? [['tasksFirst']] : [],
+      this.#dispatcher.rows(),
     );
   }
 
@@ -319,7 +330,7 @@ export class JobQueues {
     if (row[0] === 'schedule') this.#schedules.add(row[1]);
     else if (row[0] === 'outbox') this.#lastByOutbox.set(row[1], row[2]);
     else if (row[0] === 'localOutbox') this.#localOutboxes.add(row[1]);
-    else if (row[0] === 'tasksFirst') this.#areTasksFirst = true;
+    else if (row[0] === 'tasksFirst' || row[0] === 'worker') this.#dispatcher.add(row);
     else this.#table.add(row);
   }
 
@@ -388,33 +399,6 @@ export class JobQueues {
 
   #report(report: Report): void {
     if (!this.#table.report(report[0], report[3])) this.#tasks.report(report);
-  }
-
-  #hasMore(queues: readonly string[] | null, skipped: readonly string[] = []): boolean {
-    return this.#table.hasOpen(queues, skipped) || this.#hasTasksFor(queues);
-  }
-
-  #hasTasksFor(queues: readonly string[] | null): boolean {
-    return this.#tasks.hasTurns && (queues?.includes(defaultQueue) ?? true);
-  }
-
-  /** If there are both enqueued jobs and tasks of `run` and `map`, they take turns. */
-  #take(
-    lease: number,
-    count: number,
-    idle: number,
-    queues: readonly string[] | null,
-    skipped: readonly string[],
-  ): Taken {
-    const [hasJobs, hasTasks] = [this.#table.hasOpen(queues, skipped), this.#hasTasksFor(queues)];
-    const takesJobs = hasJobs && !(hasTasks && this.#areTasksFirst);
-    const assignments = takesJobs
-      ? this.#table.take(lease, count, idle, queues, skipped)
-      : this.#tasks.take(lease, hasTasks ? count : 0).assignments;
-    if (hasJobs && hasTasks && assignments.length > 0) this.#areTasksFirst = takesJobs;
-    const hasMore = this.#hasMore(queues, skipped);
-    const lastQueue = queues === null ? undefined : this.#table.queueOf(assignments.at(-1)?.[0] ?? 0);
-    return lastQueue === undefined ? { assignments, hasMore } : { assignments, hasMore, lastQueue };
   }
 
   #changeAll(

@@ -10,6 +10,7 @@ export interface PackedJob extends Pick<QueuedJob, 'id' | 'hash' | 'terms'> {
   readonly text: string;
   /** Undefined if it is part of `text`. */
   readonly value: StoredValue | undefined;
+  readonly trace?: string;
 }
 
 const offsets = { enqueuedAtMs: 0, atMs: 8, state: 16, attempts: 17, value: 21 };
@@ -19,7 +20,7 @@ const scratch = Buffer.alloc(offsets.value + valueBytesMax);
 
 /** Returns the job itself if it is about to change, or has fields that the compact form lacks. */
 export function pack(job: QueuedJob): QueuedJob | PackedJob {
-  const { id, hash, terms, state, value } = job;
+  const { id, hash, terms, state, value, trace } = job;
   if (state === 'running' || job.failure !== null || job.failures + job.losses + job.progress.length > 0)
     return job;
   scratch.writeDoubleLE(job.enqueuedAtMs, offsets.enqueuedAtMs);
@@ -29,7 +30,8 @@ export function pack(job: QueuedJob): QueuedJob | PackedJob {
   const isInText = value instanceof Uint8Array && value.length <= valueBytesMax;
   if (isInText) scratch.set(value, offsets.value);
   const text = scratch.toString('latin1', 0, offsets.value + (isInText ? value.length : 0));
-  return { id, hash, terms, text, value: isInText ? undefined : value };
+  const packed = { id, hash, terms, text, value: isInText ? undefined : value };
+  return trace === undefined ? packed : { ...packed, trace };
 }
 
 export function unpack(number: number, job: QueuedJob | PackedJob): QueuedJob {
@@ -49,6 +51,7 @@ export function unpack(number: number, job: QueuedJob | PackedJob): QueuedJob {
     losses: 0,
     progress: noProgress,
     failure: null,
+    trace: job.trace,
   };
 }
 

@@ -8,7 +8,7 @@
 import { SortedMap } from '@quorate/consensus';
 import { wallSkewMsMax } from '@quorate/consensus/internal';
 import { chained, mapped } from '../../collections/lazy-rows.ts';
-import { type Assignment, failureOf, type News } from '../../job-messages.ts';
+import { type Assignment, type News, withHistory } from '../../job-messages.ts';
 import { type Refusal, refusal } from '../../message.ts';
 import {
   awaitedMark,
@@ -20,8 +20,9 @@ import {
   turnsAfter,
 } from '../../queue-messages.ts';
 import { type StoredValue, sizeOf } from '../../value.ts';
-import { batchBytesMax, itemBytes } from '../batch.ts';
-import { lossesMax, type WritePuts } from '../job-table.ts';
+import { batchBytesMax, itemBytes, stepsMax } from '../batch.ts';
+import type { RunningTask, WritePuts } from '../job-table.ts';
+import { failureAfter, type WorkerEnd } from '../lost-workers.ts';
 import type { MachineContext } from '../machine-context.ts';
 import { JobIndex } from './job-index.ts';
 import type { NamedQueue, NamedQueueRow } from './named-queue.ts';
@@ -49,9 +50,6 @@ export const queueLimits = {
   resultBytesMin: 2 ** 23,
   queuesMax: 10_000,
 };
-
-/** One log entry makes at most so many jobs due, and removes at most so many, because it holds the thread of its nodes. */
-export const stepsMax = 1_024;
 
 /** A `wait` shares its query with others, and has to find its job when it asks again after one of them was answered. */
 const keepMsMin = 1_000;
@@ -133,6 +131,7 @@ export class QueueTable {
       losses: 0,
       progress: noProgress,
       failure: null,
+      trace: this.#context.version >= 7 ? order[orderAt.trace] : undefined,
     };
     this.#set(job);
     return job;
@@ -220,6 +219,7 @@ export class QueueTable {
    * ahead would count against the limit without running
    * @param names take turns in this order. They leave the turn of the other workers alone, whose queues could starve otherwise
    * @param skipped the modules that this worker cannot load
+   * @param lossesMax only from `workApart`
    */
   take(
     worker: number,
@@ -227,6 +227,7 @@ export class QueueTable {
     idle: number,
     names: readonly string[] | null,
     skipped: readonly string[] = [],
+    lossesMax?: number,
   ): Assignment[] {
     const assignments: Assignment[] = [];
     let bytes = 0;
@@ -234,6 +235,7 @@ export class QueueTable {
       const queue = this.#nextQueue(names, last, skipped);
       if (queue === undefined || (queue.hasLimit && assignments.length >= idle)) break;
       const job = this.index.at(queue.next(skipped));
+      if (lossesMax !== undefined && job.losses > lossesMax) break;
       bytes += itemBytes + sizeOf(job.value);
       if (bytes > batchBytesMax && assignments.length > 0) break;
       const ticket = this.#context.nextRevision();
@@ -251,9 +253,26 @@ export class QueueTable {
         0,
         job.terms[termAt.attemptTimeoutMs],
       ] as const;
-      assignments.push(this.#context.version >= 4 ? [...assignment, job.id] : assignment);
+      const plain: Assignment = this.#context.version >= 4 ? [...assignment, job.id] : assignment;
+      assignments.push(lossesMax === undefined ? plain : withHistory(plain, job.losses, job.trace));
     }
     return assignments;
+  }
+
+  /** Of the job that `take` would meet first; 0 if there is none. */
+  nextLosses(names: readonly string[] | null, skipped: readonly string[]): number {
+    const queue = this.#nextQueue(names, names === null ? this.#lastQueue : '', skipped);
+    return queue === undefined ? 0 : this.index.at(queue.next(skipped)).losses;
+  }
+
+  /** Includes those of cancelled jobs, whose code may still run. */
+  *attempts(): Generator<RunningTask> {
+    for (const [, [, job, , worker]] of this.#attempts)
+      yield { worker, losses: job === 0 ? 0 : this.index.at(job).losses };
+  }
+
+  get openQueues(): NamedQueue[] {
+    return Array.from(this.#open, ([, queue]) => queue);
   }
 
   /** Why a job waits, if a worker could not load its module. Workers try only the first jobs of such a module. */
@@ -312,21 +331,19 @@ export class QueueTable {
   }
 
   /** The attempts of the worker go to others. A worker that has revoked its lease has handed them back in good order. */
-  leaseEnded(lease: number, cause: 'expired' | 'revoked'): void {
+  leaseEnded(lease: number, end: WorkerEnd): void {
     for (const [ticket, attempt] of this.#attempts.range()) {
       if (attempt[attemptAt.worker] !== lease) continue;
-      if (cause === 'revoked' || attempt[attemptAt.job] === 0) {
+      if (end === 'revoked' || attempt[attemptAt.job] === 0) {
         this.report(ticket, ['release']);
         continue;
       }
       const job = this.index.at(attempt[attemptAt.job]);
       const losses = job.losses + 1;
       this.#letGo(attempt);
-      if (losses < lossesMax) this.#set({ ...job, losses, state: 'waiting' });
-      else {
-        const failure = ['fail', failureOf(`its worker was lost ${lossesMax} times`)] as const;
-        this.#finish({ ...job, losses, failure, state: 'failed', atMs: this.nowMs });
-      }
+      const failure = failureAfter(end, losses);
+      if (failure === undefined) this.#set({ ...job, losses, state: 'waiting' });
+      else this.#finish({ ...job, losses, failure: ['fail', failure], state: 'failed', atMs: this.nowMs });
     }
   }
 
@@ -455,7 +472,14 @@ export class QueueTable {
 
   #complete(attempt: HeldAttempt, job: QueuedJob, result: StoredValue): void {
     this.#letGo(attempt);
-    this.#finish({ ...job, state: 'completed', value: result, failure: null, atMs: this.nowMs });
+    this.#finish({
+      ...job,
+      state: 'completed',
+      value: result,
+      failure: null,
+      trace: undefined,
+      atMs: this.nowMs,
+    });
   }
 
   #fail(attempt: HeldAttempt, job: QueuedJob, failure: FinalFailure, mayRetry: boolean): void {

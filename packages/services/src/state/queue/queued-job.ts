@@ -1,5 +1,6 @@
 /** One enqueued job in the replicated state. A change replaces the record, so that a snapshot in progress keeps the old one. */
 import { integer, schemaViolation, text, tuple } from '@quorate/core';
+import { isTrace } from '../../carried-trace.ts';
 import type { Failure } from '../../job-messages.ts';
 import {
   type FinalFailure,
@@ -32,6 +33,8 @@ export interface QueuedJob {
   readonly losses: number;
   readonly progress: JobView['progress'];
   readonly failure: FinalFailure | null;
+  /** Until the job completes. No limit counts it, so that tracing cannot make a call fail. */
+  readonly trace: string | undefined;
 }
 
 /** A stored format. Terms that are null are those of the row before. */
@@ -49,6 +52,7 @@ export type QueuedJobRow = readonly [
   losses: number,
   progress: JobView['progress'],
   failure: FinalFailure | null,
+  trace?: string,
 ];
 
 export const jobAt = {
@@ -65,6 +69,7 @@ export const jobAt = {
   losses: 10,
   progress: 11,
   failure: 12,
+  trace: 13,
 } as const;
 
 export const noProgress = [] as const;
@@ -101,6 +106,7 @@ export type CheckedOrder = readonly [
   delayMs: number,
   runAtMs: number,
   terms: QueueTerms,
+  trace?: string | undefined,
 ];
 
 /** @throws CodedError ERR_FRAME_INVALID */
@@ -116,6 +122,7 @@ export function checkOrders(orders: readonly JobOrder[]): CheckedOrder[] {
       timeSchema(order[orderAt.delayMs], 'delayMs'),
       timeSchema(order[orderAt.runAtMs], 'runAtMs'),
       terms,
+      isTrace(order[orderAt.trace]) ? order[orderAt.trace] : undefined,
     ];
   });
 }
@@ -145,7 +152,7 @@ export function* rowsOf(jobs: Iterable<readonly [number, QueuedJob]>): Generator
   for (const { 1: job } of jobs) {
     const terms = haveSameTerms(job.terms, before) ? null : job.terms;
     before = job.terms;
-    yield [
+    const row = [
       job.number,
       job.id,
       job.hash,
@@ -159,7 +166,8 @@ export function* rowsOf(jobs: Iterable<readonly [number, QueuedJob]>): Generator
       job.losses,
       job.progress,
       job.failure,
-    ];
+    ] as const;
+    yield job.trace === undefined ? row : [...row, job.trace];
   }
 }
 
@@ -179,5 +187,6 @@ export function jobOfRow(row: QueuedJobRow, terms: QueueTerms): QueuedJob {
     losses: row[jobAt.losses],
     progress: progress.length === 0 ? noProgress : [ownCopyOf(progress[0])],
     failure: row[jobAt.failure],
+    trace: row[jobAt.trace],
   };
 }

@@ -45,5 +45,5 @@ export function orderOfRunJob(id: string, job: Job): CheckedOrder | undefined {
     attemptTimeoutMs,
     resultKeptMs,
   ] as const;
-  return [id, hash, input, 0, 0, terms];
+  return [id, hash, input, 0, 0, terms, job.trace];
 }
