@@ -86,10 +86,12 @@ export class Listings {
     return { items: jobs.map((view) => infoOf(view)), next: next?.toString() };
   }
 
-  /** With its input. */
-  async job(id: string): Promise<JobInfo | undefined> {
+  async job(id: string, { input = false } = {}): Promise<JobInfo | undefined> {
     using call = this.#call();
-    const view = await (await this.#root(call))?.queryIn<JobView | null>(call, ['job', id, 'input']);
+    const view = await (await this.#root(call))?.queryIn<JobView | null>(
+      call,
+      input ? ['job', id, 'input'] : ['job', id],
+    );
     return view ? infoOf(view) : undefined;
   }
 

@@ -5,6 +5,7 @@ import { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { Folder, freeAddresses } from '../command.ts';
 import { actorsCommand, expectAda, expectUnblocked, fillShop, shop } from './shop.ts';
+import { failure, orderId, startStuckOrders } from './stuck-orders.ts';
 
 test('a running directory, a stopped one and a backup show the same actors', async () => {
   const folder = new Folder();
@@ -28,6 +29,42 @@ test('a running directory, a stopped one and a backup show the same actors', asy
   await cluster.stop();
   await expectBoth(run);
   await expectBoth(actorsCommand(folder, '--directory backup'));
+});
+
+test('an actor leads to its jobs and a job to its actor, in a running and a stopped directory', async () => {
+  const folder = new Folder();
+  const { cluster, jobId } = await startStuckOrders(folder);
+  const shown = async (words: string): Promise<string> => {
+    const { stdout, stderr } = await folder.call(`${words} --directory data --timeout 90000`);
+    expect(stderr).toBe('');
+    return stdout;
+  };
+  const job = {
+    id: jobId,
+    state: 'delayed',
+    input: failure,
+    dueAtMs: expect.any(Number),
+    error: { causes: [{ message: failure }] },
+  };
+  const expectLinks = async (): Promise<void> => {
+    expect(JSON.parse(await shown(`actors order ${orderId} --json`)).jobs).toMatchObject({
+      items: [{ ...job, reply: 'shipped' }],
+      hasMore: false,
+    });
+    expect(JSON.parse(await shown(`jobs get ${jobId} --json`))).toMatchObject({
+      ...job,
+      actor: { name: 'order', id: orderId },
+    });
+  };
+  await expectLinks();
+  await cluster.stop();
+  await expectLinks();
+
+  const text = await shown(`jobs get ${jobId}`);
+  expect(text).toMatch(/^Task .*failing-task.*^Input +"<img.*^Due .*^Cause +<img.*^Actor +order "<i>17/ms);
+  expect(await shown(`actors order ${orderId}`)).toContain(text.replace(/^Actor.*/m, 'Reply      shipped'));
+  expect(await shown('actors order removed --limit 1')).toMatch(/does not exist.*"north".*more jobs/s);
+  expect(folder.output).not.toContain('\u001b');
 });
 
 test('dropping a stuck message over the network lets the next one pass', async () => {

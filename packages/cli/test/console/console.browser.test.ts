@@ -5,6 +5,7 @@ import { Files, Jobs, Kv, Locks } from '@quorate/services';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { expectUnblocked, fillShop, shop } from '../actors/shop.ts';
+import { orderId, startStuckOrders } from '../actors/stuck-orders.ts';
 import { Folder } from '../command.ts';
 import { RunningConsole } from './running-console.ts';
 
@@ -158,5 +159,33 @@ test('the view of actors opens on a stuck message, and a click drops it', async 
   await page.getByLabel('Id begins with').clear();
   await page.locator('#definition').selectOption('tally');
   await textOf(page.locator('#tables'), /Actors of tally.*visits/s);
+  expect(mishaps).toEqual([]);
+});
+
+test('links lead from a stuck order to the error of its job, and back', async () => {
+  const folder = new Folder();
+  const { jobId } = await startStuckOrders(folder);
+  const { url } = await RunningConsole.start(folder, '--directory data --write');
+  const { page, mishaps } = await open(url);
+  const follow = async (name: string, wanted: RegExp): Promise<void> => {
+    await page.getByRole('link', { name, exact: true }).click();
+    await textOf(page.locator('#tables'), wanted);
+    expect(await page.locator('.injected, i').count()).toBe(0);
+  };
+  const orderPage = /^Actor order "<i>17.*awaits.*failing-task.*delayed.*shipped<img.* is down/s;
+  await follow('Actors', /Actors of order/);
+  await follow(orderId, orderPage);
+  expect(await page.locator('#tables').textContent()).not.toContain('north');
+  await follow(jobId, /Input"<img.*Due.*Cause<img.* is down/s);
+  await follow(`order "${orderId}"`, orderPage);
+
+  // The filter returns to the list, from which the same link works again.
+  await page.getByRole('button', { name: 'Show' }).click();
+  await textOf(page.locator('#tables'), /Actors of order/);
+  await follow(orderId, orderPage);
+
+  await follow('Jobs', /oldest first/);
+  await follow(jobId.replace(/3$/, '1'), /Input"north"/);
+  await follow('order "removed"', /does not exist.*north.*south/s);
   expect(mishaps).toEqual([]);
 });

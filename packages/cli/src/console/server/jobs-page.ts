@@ -102,7 +102,7 @@ export async function awaitedJobsTable(
 }
 
 async function jobTable({ cluster, listings }: PageSource, id: string): Promise<Table> {
-  const job = await listings.job(id);
+  const job = await listings.job(id, { input: true });
   if (job === undefined) throw new CodedError('ERR_NOT_FOUND', `there is no job ${typedJson(id)}`, { id });
   const rows = jobFields(job).map(
     ([name, text]): Row => ({ cells: [name, shortened(text, fieldLengthMax)] }),
