@@ -37,3 +37,6 @@ console.log(await books.at('dune').readersSince(1)); // [ 'ada', 'alan' ]
 for await (const [loan, { reader }] of books.entries('dune', 'loans', { reverse: true, limit: 1 })) {
   console.log(loan, reader); // 2 alan
 }
+
+const dune = await books.read('dune', { loans: { reverse: true, limit: 20 } });
+console.log(dune?.state.loan, dune?.collections.loans.entries.length); // 2 2
