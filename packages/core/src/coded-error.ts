@@ -107,7 +107,8 @@ function withoutSecrets(name: string, value: unknown): unknown {
 
 const shownLengthMax = 300;
 
-function shownValue(option: string, value: unknown): string {
+/** `value` as short text, without the secrets in it. */
+export function shownValue(option: string, value: unknown): string {
   const safe = withoutSecrets(option, value);
   const isPlain = typeof safe === 'string' || (typeof safe === 'object' && safe !== null);
   const text = isPlain ? JSON.stringify(safe, withoutSecrets) : safe;

@@ -1,12 +1,27 @@
 /** Errors as text, for warnings and logs. */
 import { inspect } from 'node:util';
-import { type ErrorData, errorFromData, placeOf } from './coded-error.ts';
-import { isError } from './portable.ts';
+import { type ErrorData, errorFromData, placeOf, shownValue } from './coded-error.ts';
+import { isError, portable } from './portable.ts';
 
 /** Whether a log line's field is the result of `errorToData`. */
 export function isErrorData(value: unknown): value is ErrorData {
   const { code, message, details } = Object(value) as Partial<ErrorData>;
   return typeof code === 'string' && typeof message === 'string' && typeof details === 'object';
+}
+
+/** Gives a thrown object that has no text of its own a `message` that shows its fields. Never throws. */
+export function withMessage(thrown: unknown): unknown {
+  try {
+    if (typeof thrown !== 'object' || thrown === null || isError(thrown)) return thrown;
+    const hasText =
+      typeof Reflect.get(thrown, 'message') === 'string' ||
+      ('toString' in thrown && String(thrown) !== '[object Object]');
+    if (hasText) return thrown;
+    const fields = shownValue('', portable(thrown, { sizeMax: 2 ** 12, isPlain: true }));
+    return { ...thrown, message: `an object that is no Error was thrown: ${fields}` };
+  } catch {
+    return thrown;
+  }
 }
 
 /** The message, stack, code, details and causes, on several lines. */

@@ -17,6 +17,8 @@ export class CellTable {
   readonly #present = new Set<Cell>();
   /** Among these, the latest of each name. */
   readonly #holders = new Map<string, Cell>();
+  /** Those that are stopping, and have lost their name to a successor. */
+  readonly #displaced = new Set<Cell>();
   /** Whether all actors were told to stop. One that started later would be ended in the middle of its work. */
   #isStopping = false;
   #lastNameNumber = 0;
@@ -53,7 +55,11 @@ export class CellTable {
     if (options.restart !== undefined) checkRestartPolicy(options.restart);
     warnOfSpawnOptions(this.#warn, addressOf(this.#host.node, name), definition, options);
     // Watches are kept by name, so those of an actor that is stopping end when it loses its name.
-    if (this.reachable.has(name)) this.#onNameLost(name, 'stopped');
+    const displaced = this.reachable.get(name);
+    if (displaced !== undefined) {
+      this.#displaced.add(displaced);
+      this.#onNameLost(name, 'stopped');
+    }
     const cell = new Cell(this.#host, name, definition, options, parent, membership);
     this.reachable.set(name, cell);
     this.#holders.set(name, cell);
@@ -62,6 +68,15 @@ export class CellTable {
     if (predecessor === undefined || predecessor.isGone) cell.start();
     else cell.startAfter(predecessor);
     return cell;
+  }
+
+  /** The actors that may be handling messages which were sent to `name`, or else to any name. */
+  working(name?: string): Cell[] {
+    const cells = [
+      ...this.#displaced,
+      ...(name === undefined ? this.reachable.values() : [this.reachable.get(name)]),
+    ];
+    return cells.filter((cell): cell is Cell => name === undefined || cell?.name === name);
   }
 
   nameUnder(parent: string): string {
@@ -75,6 +90,7 @@ export class CellTable {
   /** Must be called when a cell has ended. */
   remove(cell: Cell, reason: 'stopped' | 'failed'): void {
     const { name } = cell;
+    this.#displaced.delete(cell);
     void cell.closed.then(() => {
       this.#present.delete(cell);
       if (this.#holders.get(name) === cell) this.#holders.delete(name);

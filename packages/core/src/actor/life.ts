@@ -3,6 +3,7 @@
  * timers, stash and work in progress belong to a life and end with it.
  */
 import type { Timer } from '../clock.ts';
+import type { CodedError } from '../coded-error.ts';
 import type { Letter, LifeResources } from './actor-context.ts';
 import type { ActorDefinition, Behavior } from './behavior.ts';
 import type { Cleanup } from './cleanup.ts';
@@ -15,9 +16,15 @@ export class Life {
   readonly inProgress = new WorkInProgress();
   /** The timers of a sequential actor that have fired and wait for their turn. */
   readonly dueTimers: (() => unknown)[] = [];
+  /** Ends the streams that this life is reading. */
+  readonly leavers = new Set<() => void>();
+  /** The reason of its signals, once it has ended. */
+  abortReason: CodedError | undefined;
   behavior: AnyBehavior | undefined;
   /** Set if a message has failed a member of a pool, which takes no more messages and first finishes the others. */
-  pendingFailure: { readonly error: unknown; readonly deadline: Timer } | undefined;
+  pendingFailure:
+    | { readonly error: unknown; readonly isOfPool: boolean; readonly deadline: Timer }
+    | undefined;
   /** Set while the factory runs. If the life ends meanwhile, this resolves with the behavior that it returns. */
   #making: Promise<AnyBehavior | undefined> | undefined;
   #hasEnded = false;
@@ -66,6 +73,7 @@ export class Life {
     if (resources.current !== undefined) interrupted.push(resources.current);
     resources.current = undefined;
     resources.release();
+    for (const leave of this.leavers) leave();
     return { interrupted, stashed: resources.stashed.splice(0) };
   }
 

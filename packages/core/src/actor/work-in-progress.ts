@@ -29,6 +29,10 @@ export class WorkInProgress {
     return this.#letterCount > 0;
   }
 
+  get letters(): Letter[] {
+    return this.#open.flatMap(({ letter }) => letter ?? []);
+  }
+
   begin(letter: Letter | undefined, promise?: Promise<unknown>, isLate = false): Work {
     const work = { letter, promise, isLate, at: this.#open.length };
     this.#open.push(work);

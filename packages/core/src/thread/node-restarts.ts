@@ -1,6 +1,7 @@
-/** Restarts the nodes whose threads have ended by themselves, as the system's option `restart` allows. */
+/** Restarts the nodes whose threads have ended by themselves, as the system's option `restart` allows, and those that a pool interrupts. */
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import { type RestartPolicy, Supervisor } from '../actor/supervision.ts';
+import { backoffMs } from '../backoff.ts';
 import type { NodeId } from '../brand.ts';
 import type { Timer } from '../clock.ts';
 import { errorToData, hasCode } from '../coded-error.ts';
@@ -20,6 +21,9 @@ interface NodeRestartsParts {
 
 /** The thread did not start, or could not load a module. */
 const retriedCodes = ['ERR_THREAD_REFUSED', 'ERR_MODULE_INVALID', 'ERR_DISK_FAILED'] as const;
+
+/** The restart after an interruption is tried for about a minute, whatever the policy says. */
+const interruption = { attemptsMax: 10, backoff: [1, 20_000, 4] } as const;
 
 export class NodeRestarts {
   readonly #parts: NodeRestartsParts;
@@ -49,6 +53,27 @@ export class NodeRestarts {
     this.#parts.onChange();
   }
 
+  /** Ends the thread at once, because a restart that is in progress may be waiting for the very handler that blocks it. */
+  interrupt(node: NodeId): void {
+    const { threads, onChange } = this.#parts;
+    const handle = threads.find(node);
+    if (handle?.isUp !== true) return;
+    void handle.kill();
+    this.#restartInterrupted(node, 0);
+    onChange();
+  }
+
+  #restartInterrupted(node: NodeId, attempts: number): void {
+    const { threads, log } = this.#parts;
+    if (!threads.isStaying(node)) return;
+    if (attempts === interruption.attemptsMax)
+      log.error(`node ${node} is not restarted again: ${attempts} attempts have failed`);
+    else
+      this.#restartAfter(node, backoffMs(interruption.backoff, attempts), () =>
+        this.#restartInterrupted(node, attempts + 1),
+      );
+  }
+
   #judge(node: NodeId): void {
     const { policy, threads, log } = this.#parts;
     if (policy === undefined || !threads.isStaying(node)) return;
@@ -60,19 +85,28 @@ export class NodeRestarts {
       );
   }
 
-  #restartAfter(node: NodeId, afterMs: number): void {
+  /** @param retry takes the place of the policy if the restart fails */
+  #restartAfter(node: NodeId, afterMs: number, retry?: () => void): void {
     const { local, threads, log, restart, onChange } = this.#parts;
     const failed = (error: unknown): void => {
-      // The end of a thread that has started is judged in `down`.
-      if (hasCode(error, 'ERR_STOPPED') && !threads.find(node)?.isUp) return;
+      const hasEnded = hasCode(error, 'ERR_STOPPED') && !threads.find(node)?.isUp;
+      // The policy judges the end of a thread that has started in `down`, and one that was killed stays down.
+      if (
+        hasEnded &&
+        (retry === undefined || errorToData(error).details['reason'] === 'killed' || !threads.isStaying(node))
+      )
+        return;
       log.error(`the restart of node ${node} failed`, { error: errorToData(error) });
       // Node remembers a failed import, so only another thread can try the module again.
-      if (retriedCodes.some((code) => hasCode(error, code))) this.#judge(node);
+      if (hasEnded || retriedCodes.some((code) => hasCode(error, code))) {
+        if (retry === undefined) this.#judge(node);
+        else retry();
+      }
       onChange();
     };
     const timer = local.clock.after(afterMs, () => {
       // The restart during which the thread has ended may not have failed yet, and a call now would only join it.
-      if (threads.isRestarting(node)) this.#restartAfter(node, afterMs);
+      if (threads.isRestarting(node)) this.#restartAfter(node, afterMs, retry);
       else restart(node).catch(failed);
     });
     this.#due.get(node)?.cancel();

@@ -3,7 +3,6 @@ import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
 import { healthy, type LinkConditions } from '../link/conditions.ts';
 import type { Port } from './control.ts';
-import type { NodeDownReason } from './node-down-reason.ts';
 import type { ThreadPlatform } from './thread-platform.ts';
 import type { ThreadLinks, Threads } from './threads.ts';
 import { Wiring } from './wiring.ts';
@@ -44,7 +43,7 @@ export class PortMesh implements ThreadLinks {
     await Promise.all(peers.map((peer) => this.connect(node, peer)));
   }
 
-  ended(node: NodeId, reason: NodeDownReason): void {
+  ended(node: NodeId, reason: string): void {
     this.#localWiring.ended(node, reason);
   }
 

@@ -3,7 +3,6 @@ import type { NodeId } from '../brand.ts';
 import { CodedError, optionInvalid } from '../coded-error.ts';
 import type { Log } from '../log.ts';
 import type { NodeBirth, NodeReport } from './control.ts';
-import type { NodeDownReason } from './node-down-reason.ts';
 import { answerMsMax, type NodeExit, NodeHandle, settlesWithin } from './node-handle.ts';
 import type { ThreadPlatform } from './thread-platform.ts';
 
@@ -14,7 +13,7 @@ export interface ThreadLinks {
   /** Connects a new thread to all other threads that are up. */
   connectPeers(node: NodeId): Promise<void>;
   /** Tells the local node that a thread has ended. */
-  ended(node: NodeId, reason: NodeDownReason): void;
+  ended(node: NodeId, reason: string): void;
 }
 
 export interface ThreadsParts {
@@ -193,15 +192,16 @@ export class Threads {
   async #announceDown(handle: NodeHandle, exit: NodeExit): Promise<void> {
     if (this.#announced.has(handle)) return;
     this.#announced.add(handle);
-    const { links, log, onDown } = this.#parts;
+    const { links, log, onDown, settings } = this.#parts;
     const { node, incarnation } = handle;
-    links.ended(node, exit.reason);
+    const cause = settings.isStandalone ? causeOf(exit, settings.heapMiB) : exit.reason;
+    links.ended(node, cause);
     if (this.#isStopped) return;
     log.warn(`node ${node} is down`, { incarnation, ...exit });
     onDown(node, incarnation, exit);
     await Promise.all(
       this.upNodes.map((peer) =>
-        this.notify(peer, (other) => other.call((control) => control.peerEnded(node, exit.reason))),
+        this.notify(peer, (other) => other.call((control) => control.peerEnded(node, cause))),
       ),
     );
   }
@@ -226,4 +226,12 @@ export class Threads {
       node,
     });
   }
+}
+
+/** Why a thread has ended, for the errors of the asks that it has left unanswered. */
+function causeOf({ reason, exitCode, error }: NodeExit, heapMiB: number | undefined): string {
+  if (reason === 'exit') return `exit with code ${exitCode}`;
+  if (reason === 'out-of-memory')
+    return `${reason}: its thread has reached the heap limit; the option heapMiB is ${heapMiB ?? 'not set'}`;
+  return error === undefined ? reason : `${reason}: ${error.message}`;
 }

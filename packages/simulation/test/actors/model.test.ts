@@ -4,7 +4,7 @@
  * `QUORATE_ACTOR_SEEDS=1-5000` runs other seeds, and `QUORATE_ACTOR_SEEDS=7` only one.
  */
 import { expect, test } from 'vitest';
-import type { Journal } from './model/journal.ts';
+import { type Journal, leftCode, never } from './model/journal.ts';
 import { play } from './model/play.ts';
 import { violationsOf } from './model/rules.ts';
 
@@ -28,15 +28,27 @@ const expectedCases = [
   ...['no-actor', 'no-link', 'stopped', 'overloaded'].map((reason) => `dead letter: ${reason}`),
   ...['stopped', 'failed', 'node-down', 'unreachable', 'unwatched'].map((end) => `watch: ${end}`),
   ...['handled after a stash', 'handled by a pool', 'stop by a parent', 'grandchild'],
+  ...['signal', 'interruption', 'long stream', 'stream through a pool to a third node'],
+  ...[leftCode, 'ERR_STOPPED', 'ERR_OUTCOME_UNKNOWN', 'ERR_ACTOR_FAILED'].map(
+    (code) => `after items: ${code}`,
+  ),
 ];
 
-function* casesOf({ messages, watches, stops, lives }: Journal): Iterable<string | undefined> {
-  for (const { outcome, deadLetters, handlings, wasStashed } of messages) {
+function* casesOf({ messages, watches, stops, lives, interruptions }: Journal): Iterable<string | undefined> {
+  for (const { outcome, deadLetters, handlings, wasStashed, items, sender } of messages) {
+    if ((handlings[0]?.signalledAt ?? never) !== never) yield 'signal';
+    if (items !== undefined && items.read.length > 0) {
+      if (items.read.length === 40) yield 'long stream';
+      if (outcome !== undefined && 'code' in outcome) yield `after items: ${outcome.code}`;
+      if (handlings[0]?.life.pool && sender !== 'app' && sender.node !== 'app')
+        yield 'stream through a pool to a third node';
+    }
     if (outcome !== undefined && 'code' in outcome) yield outcome.code;
     yield* deadLetters.map((reason) => `dead letter: ${reason}`);
     if (wasStashed && handlings.length > 0) yield 'handled after a stash';
     if (handlings[0]?.life.pool !== undefined) yield 'handled by a pool';
   }
+  if (interruptions > 0) yield 'interruption';
   yield* watches.map(({ end }) => `watch: ${end}`);
   if (stops.some(({ caller }) => caller !== 'app')) yield 'stop by a parent';
   if (lives.some(({ parent }) => parent?.parent !== undefined)) yield 'grandchild';
@@ -45,8 +57,8 @@ function* casesOf({ messages, watches, stops, lives }: Journal): Iterable<string
 test('core actors keep to their model', async () => {
   const cases = new Set<string | undefined>();
   for (let seed = first; seed <= last; seed++) {
-    const journal = await play(seed);
-    expect(violationsOf(journal), `seed ${seed}`).toEqual([]);
+    const journal = await play(seed, true);
+    expect.soft(violationsOf(journal), `seed ${seed}`).toEqual([]);
     for (const one of casesOf(journal)) cases.add(one);
     if (givenSeeds === undefined && seed >= seedsMin && expectedCases.every((one) => cases.has(one))) break;
   }
@@ -54,12 +66,12 @@ test('core actors keep to their model', async () => {
 });
 
 test('a stop may reach its deadline while the factory of a child is running', async () => {
-  expect(violationsOf(await play(168))).toEqual([]);
+  expect(violationsOf(await play(168, false))).toEqual([]);
 });
 
 test.each([366, 451, 3447, 3836, 4275])(
   'an ask may expire on its way through a pool (seed %i)',
   async (seed) => {
-    expect(violationsOf(await play(seed))).toEqual([]);
+    expect(violationsOf(await play(seed, false))).toEqual([]);
   },
 );

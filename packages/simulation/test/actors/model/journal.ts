@@ -6,6 +6,9 @@ export type Moment = number;
 
 export const never: Moment = Number.POSITIVE_INFINITY;
 
+/** The outcome of a stream that its reader has left. Nothing else gives this code. */
+export const leftCode = 'ERR_CONFLICT';
+
 export interface Span {
   readonly from: Moment;
   until: Moment;
@@ -58,10 +61,18 @@ export type Result = { readonly value: unknown } | Failure;
 export interface Handling extends Span {
   readonly life: Life;
   result?: Result;
+  /** When its `abortSignal` fired. Undefined if it took none. */
+  signalledAt?: Moment;
+}
+
+/** The numbered items of a stream. Its reply follows them as one more item. */
+export interface Items {
+  yielded: number;
+  readonly read: number[];
 }
 
 export interface Message {
-  /** Only this number is sent. */
+  /** Only this number is sent, alone or with an array that is filled with it. */
   readonly id: number;
   readonly kind: 'ask' | 'tell';
   readonly sender: Life | 'app';
@@ -76,7 +87,10 @@ export interface Message {
   arrivedAt: Moment;
   abortedAt: Moment;
   wasStashed: boolean;
+  /** Set if the ask is a stream. */
+  readonly items?: Items;
   outcome?: Result;
+  settledAt: Moment;
 }
 
 export interface Watch {
@@ -108,7 +122,10 @@ export class Journal {
   calmAt = never;
   /** Whether some handlers take longer than `stopTimeoutMs`. */
   hasSlowHandlers = false;
-  clock: Pick<Clock, 'nowMs'> = { nowMs: () => 0 };
+  /** How often a pool has ended a thread. */
+  interruptions = 0;
+  /** Set before the first event. */
+  clock!: Clock;
   readonly #timesMs: number[] = [];
 
   now(): Moment {

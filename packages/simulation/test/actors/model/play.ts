@@ -8,14 +8,15 @@ import { scriptedActor } from './scripted-actor.ts';
 const workers = ['a', 'b'];
 const movesPerRun = 80;
 
-export async function play(seed: number): Promise<Journal> {
-  const script = new Script(seededRandom(seed));
+/** @param isFull see {@link Script.isFull} */
+export async function play(seed: number, isFull: boolean): Promise<Journal> {
+  const script = new Script(seededRandom(seed), isFull);
   const { journal, random } = script;
   journal.hasSlowHandlers = random.chance(0.15);
   const options = {
     seed,
     nodes: workers,
-    log: silentLog,
+    log: { ...silentLog, warn: (line: string) => noteInterruption(journal, line) },
     stopTimeoutMs: journal.hasSlowHandlers ? 2_000 : 60_000,
     ...(random.chance(0.5) && { restart: { max: 3, withinMs: 1_000 } }),
     modules: {
@@ -34,6 +35,7 @@ export async function play(seed: number): Promise<Journal> {
     if (random.chance(0.5)) {
       await sleep(2 * patienceMs);
       journal.calmAt = journal.now();
+      if (isFull) await lookForOpenAsks(system, journal);
     }
     await script.stop('app', 'system', () => system.stop());
     await sleep(2 * patienceMs);
@@ -41,10 +43,28 @@ export async function play(seed: number): Promise<Journal> {
   return journal;
 }
 
+/** A system that is stopping emits no `node-down`. */
+function noteInterruption(journal: Journal, line: string): void {
+  const node = /interrupts node (\w+)/.exec(line)?.[1];
+  if (node === undefined) return;
+  journal.interruptions++;
+  const note = (): unknown => journal.deaths.push({ node, at: journal.now() });
+  note();
+  journal.clock.after(1, note);
+}
+
+/** Each slot of a pool that is taken is an ask of the app's node. */
+async function lookForOpenAsks(system: ActorSystem, journal: Journal): Promise<void> {
+  for (const node of ['app', ...workers].filter((node) => system.isUp(node))) {
+    const { asksPending } = await system.inspect(node);
+    if (asksPending > 0) journal.surprises.push(`${asksPending} asks or slots of ${node} are still open`);
+  }
+}
+
 function listen(system: ActorSystem, journal: Journal): void {
   journal.clock = system.local.clock;
   system.on('dead-letter', ({ message, reason }) => {
-    const lost = journal.messages[Number(message)];
+    const lost = journal.messages[Number(/\d+/.exec(message))];
     if (lost === undefined) journal.surprises.push(`a dead letter holds ${message}`);
     else lost.deadLetters.push(reason);
   });
@@ -73,7 +93,8 @@ function movesOf(script: Script, system: ActorSystem, { sleep, crash }: ActorSim
     const name = `pool${journal.plans.length}`;
     const pool = { address: `app/${name}`, concurrency: 1 + random.below(3), start: journal.begin() };
     const { turns, options } = script.plan({ pool });
-    await system.pool(name, `test:${turns}`, { ...options, concurrency: pool.concurrency });
+    const interruption = script.extra(0.3) && { interruptAfterMs: random.below(8) };
+    await system.pool(name, `test:${turns}`, { ...options, ...interruption, concurrency: pool.concurrency });
     pool.start.until = journal.now();
     script.addresses.push(pool.address, pool.address);
   }

@@ -4,6 +4,7 @@ import {
   type Handling,
   type Journal,
   type Life,
+  leftCode,
   type Message,
   type Moment,
   never,
@@ -55,6 +56,9 @@ const rules: Readonly<Record<string, Rule>> = {
       const wasShed = deadLetters.includes('overloaded') || codeOf(outcome) === 'ERR_OVERLOADED';
       if (handlings.length > 0 || wasStashed || wasShed || abortedAt !== never) continue;
       if (metDeath(journal, message) || wasSentAfterOutage(journal, message)) continue;
+      // A stream whose reader has gone is not begun.
+      if (message.items && (codeOf(outcome) === 'ERR_ASK_TIMEOUT' || mayLoseCaller(journal, message)))
+        continue;
       const receiver = journal.lives.find((life) => mustReceive(journal, life, message));
       // An ask that is dropped after its deadline has nobody left to tell. A pool drops it if a member returns it.
       const mayDrop = receiver?.hasSmallMailbox || isPool(journal, message.to);
@@ -179,6 +183,56 @@ const rules: Readonly<Record<string, Rule>> = {
     }
   },
 
+  *'items arrive once, in order, and before the end'(journal) {
+    for (const message of journal.messages) {
+      const { items, outcome } = message;
+      if (items === undefined) continue;
+      const isWhole = outcome !== undefined && isOwnResult(message, outcome);
+      if (items.read.some((item, at) => item !== at) || (isWhole && items.read.length !== items.yielded))
+        yield `${show(message)} has read [${items.read}] of ${items.yielded} items`;
+    }
+  },
+
+  *'no generator stays open'(journal) {
+    for (const message of journal.messages)
+      for (const { life, until } of message.items ? message.handlings : []) {
+        // A generator that is waiting for something else ends with its thread.
+        const mayEndWithThread =
+          life.node !== 'app' &&
+          mayBeCutOff(journal, life) &&
+          (journal.calmAt === never || journal.stops.some(({ target }) => target === life.node));
+        if (until > journal.calmAt || until === never)
+          if (
+            !mayEndWithThread &&
+            !journal.deaths.some(({ node, at }) => node === life.node && at > message.sentAt)
+          )
+            yield `${show(message)} was not closed`;
+      }
+  },
+
+  *'a signal fires if nobody waits for the handler, and only then'(journal) {
+    for (const message of journal.messages)
+      for (const { life, until, signalledAt } of message.handlings) {
+        if (signalledAt === undefined) continue;
+        const { sender, kind, outcome, sentAt, settledAt } = message;
+        const hasLeft = ['ERR_ASK_TIMEOUT', 'ERR_OUTCOME_UNKNOWN', leftCode].includes(codeOf(outcome) ?? '');
+        const death = journal.deaths.find(
+          ({ node, at }) => sender !== 'app' && node === sender.node && at > sentAt,
+        );
+        const leftAt = hasLeft
+          ? settledAt
+          : kind === 'ask' && outcome === undefined
+            ? (death?.at ?? never)
+            : never;
+        if (signalledAt === never) {
+          if (until !== never && journal.msAt(leftAt) + 1 < journal.msAt(until))
+            yield `${show(message)} got no signal`;
+        } else if (leftAt === never && !mayBeCutOff(journal, life) && !mayLoseCaller(journal, message)) {
+          yield `${show(message)} got a signal without a reason`;
+        }
+      }
+  },
+
   'nothing else happens': (journal) => journal.surprises,
 };
 
@@ -207,6 +261,7 @@ function isTrue(journal: Journal, ask: Message, { code }: Failure): boolean {
       return handling === undefined;
     case 'ERR_ABORTED':
       return handling === undefined && ask.abortedAt !== never;
+    case leftCode:
     case 'ERR_OUTCOME_UNKNOWN':
       return ask.abortedAt !== never;
     case 'ERR_ASK_TIMEOUT':
@@ -220,7 +275,7 @@ function isTrue(journal: Journal, ask: Message, { code }: Failure): boolean {
         handling === undefined ||
         mayBeCutOff(journal, handling.life) ||
         metDeath(journal, ask) ||
-        (ask.sender !== 'app' && mayBeCutOff(journal, ask.sender))
+        mayLoseCaller(journal, ask)
       );
     default:
       return false;
@@ -237,6 +292,10 @@ function mustReceive(journal: Journal, life: Life, message: Message): boolean {
   return stopsOf(journal, life).every(({ caller, from }) =>
     caller === sender ? sentAt < from : journal.msAt(sentAt) + 1 < journal.msAt(from),
   );
+}
+
+function mayLoseCaller(journal: Journal, { sender }: Message): boolean {
+  return sender !== 'app' && mayBeCutOff(journal, sender);
 }
 
 /** Whether the life may end while a handler is in progress. */

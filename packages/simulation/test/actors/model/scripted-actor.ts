@@ -8,8 +8,17 @@ import {
   defineActor,
   type Signal,
 } from '@quorate/core';
-import { failureOf, type Handling, type Life, type Message, never, type Plan, type Span } from './journal.ts';
-import type { Moves, Script } from './script.ts';
+import {
+  failureOf,
+  type Handling,
+  type Items,
+  type Life,
+  type Message,
+  never,
+  type Plan,
+  type Span,
+} from './journal.ts';
+import type { Body, Moves, Script } from './script.ts';
 
 const slowHandlerMs = 5_000;
 /** These limits make the work of a run end. */
@@ -19,7 +28,7 @@ const messagesMax = 300;
 export function scriptedActor(
   script: Script,
   turns: 'sequential' | 'interleaved',
-): ActorDefinition<number, unknown> {
+): ActorDefinition<Body, unknown> {
   return defineActor((context) => new ScriptedActor(script, context).start(), { turns });
 }
 
@@ -50,19 +59,27 @@ class ScriptedActor {
     this.#life.parent?.children.push(this.#life);
   }
 
-  start(): Behavior<number, unknown> | Promise<Behavior<number, unknown>> {
-    const { random, journal } = this.#script;
+  start(): Behavior<Body, unknown> | Promise<Behavior<Body, unknown>> {
+    const { random } = this.#script;
     const life = this.#life;
     while (random.chance(0.3)) this.#spawn();
     return this.#soonerOrLater(life.factory, () => {
       if (random.chance(0.05)) this.#fail('the factory');
       life.hasBehavior = true;
       return {
-        receive: (id) => this.#receive(journal.messages[id] as Message),
+        receive: (body) => this.#receive(this.#messageOf(body)),
         signal: (signal) => this.#hear(signal),
         stopped: () => this.#soonerOrLater(this.#begin(life.closings), () => undefined),
       };
     });
+  }
+
+  #messageOf(body: Body): Message {
+    const { messages, surprises } = this.#script.journal;
+    if (typeof body === 'number') return messages[body] as Message;
+    const [, id, numbers] = body;
+    if (numbers.at(-1) !== id) surprises.push(`message ${id} has lost its numbers`);
+    return messages[id] as Message;
   }
 
   #receive(message: Message): unknown {
@@ -82,17 +99,59 @@ class ScriptedActor {
     };
     const threw = (error: unknown): never => {
       handling.result = failureOf(error);
-      if (message.kind === 'tell' || !(error instanceof CodedError)) this.#noteFailure();
+      const isAbortion = error instanceof DOMException;
+      if (!isAbortion && (message.kind === 'tell' || !(error instanceof CodedError))) this.#noteFailure();
       throw error;
     };
-    const move = this.#script.pickMove(this.#moves(`message ${message.id}`));
-    return this.#soonerOrLater(handling, () => {
+    const signal = this.#script.extra(0.5) ? this.#takeSignal(handling) : undefined;
+    const move =
+      signal !== undefined && random.chance(0.4)
+        ? () => this.#waitUnless(signal)
+        : this.#script.pickMove(this.#moves(`message ${message.id}`));
+    const handle = (): unknown => {
       try {
         const work = move();
         return work instanceof Promise ? work.then(replied, threw) : replied();
       } catch (error) {
         return threw(error);
       }
+    };
+    return message.items
+      ? this.#generate(message.items, handling, handle)
+      : this.#soonerOrLater(handling, handle);
+  }
+
+  async *#generate(items: Items, handling: Handling, handle: () => unknown): AsyncGenerator<unknown> {
+    const script = this.#script;
+    try {
+      for (let left = script.pick([0, 3, 40]); left > 0; left--) {
+        if (script.random.chance(0.1)) await this.#sleep(script.random.below(5));
+        // The reader records an item a few microtasks after it has taken it.
+        if (items.yielded - items.read.length > 16)
+          script.journal.surprises.push('a generator is too far ahead');
+        yield script.numbersOf(items.yielded++);
+      }
+      yield await handle();
+    } finally {
+      handling.until = script.journal.now();
+    }
+  }
+
+  #takeSignal(handling: Handling): AbortSignal {
+    const signal = this.#context.abortSignal();
+    const note = (): void => {
+      handling.signalledAt = signal.aborted ? this.#script.journal.now() : never;
+    };
+    note();
+    signal.addEventListener('abort', note);
+    return signal;
+  }
+
+  /** Like I/O that takes a signal. */
+  #waitUnless(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve, reject) => {
+      signal.addEventListener('abort', () => reject(new DOMException('aborted', 'AbortError')));
+      this.#context.clock.after(this.#script.random.below(30), resolve);
     });
   }
 
