@@ -18,6 +18,9 @@ test('each library is measured in each operation that it has, and the others say
   const throughputPerSecond = expect.toSatisfy((rate: number) => rate <= 2_000);
   expect(busy).toMatchObject(['Quorate', 'piscina'].map((system) => ({ system, throughputPerSecond })));
   expect(stdout).toContain('pool-empty: empty tasks on 2 threads, 32 outstanding');
+  for (const phase of [result?.sizes.cold, result?.sizes.warm])
+    expect(phase?.filter((row) => 'rounds' in row && row.throughputPerSecond > 0)).toHaveLength(12);
+  expect(stdout).toMatch(/move-32MiB(\D+[\d,.]+){4}/);
   expect(stdout).toContain('comlink has no tell: it answers every call.');
 });
 

@@ -15,6 +15,7 @@ import { messagePort } from './message-port.ts';
 import { piscina } from './piscina.ts';
 import { quorate } from './quorate.ts';
 import { actorTables } from './result.ts';
+import { sizeTable } from './sizes.ts';
 
 interface ActorsFlags {
   readonly clients: number;
@@ -25,8 +26,8 @@ interface ActorsFlags {
   readonly actors: number;
 }
 
-const difference = `Quorate batches the messages of one event-loop turn and gives each ask a
-deadline. The other libraries post each message separately. Spawning creates an
+const difference = `Quorate passes small messages through shared memory and gives each ask a
+deadline. The other libraries post each message to a port. Spawning creates an
 actor in Quorate, a proxied function in comlink, and a channel with MessagePort.`;
 
 const notes = `
@@ -37,7 +38,9 @@ turns in each round, after a warm-up as long as three rounds.
 ${difference}
 
 Then a pool of actors and piscina run empty tasks and tasks of 1 ms. Each pool
-has --threads threads, and gives each thread one task at a time.
+has --threads threads, and gives each thread one task at a time. They also copy
+and move from 16 bytes to 32 MiB: cold, which is the first --duration of a new
+pool with a new caller, and warm.
 
 With --durable, it measures bids on auctions on three Raft nodes instead: 1,000
 durable actors against a hand-written state machine, and --actors against 1,000.
@@ -79,11 +82,9 @@ export const actorsCommand = defineMeasurement({
     const firstHalf: OnProgress = (done, note) => onProgress(done / 2, note);
     const secondHalf: OnProgress = (done, note) => onProgress((1 + done) / 2, note);
     if (!durable) {
-      const rows = [
-        ...(await measureActors(libraries, conditions, systemClock, firstHalf)),
-        ...(await measurePools(threads, conditions, systemClock, secondHalf)),
-      ];
-      return { conditions: { ...conditions, threads }, rows };
+      const direct = await measureActors(libraries, conditions, systemClock, firstHalf);
+      const { rows, sizes } = await measurePools(threads, conditions, systemClock, secondHalf);
+      return { conditions: { ...conditions, threads }, rows: [...direct, ...rows], sizes };
     }
     const withActors = { actors, ...conditions };
     return {
@@ -101,6 +102,6 @@ export const actorsCommand = defineMeasurement({
         ]
       : [
           `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${duration} ms · every reply was checked against its request`,
-          `\n${actorTables(figures.rows)}\n\n${difference}`,
+          `\n${actorTables(figures.rows)}\n\n${sizeTable(figures.sizes)}\n\n${difference}`,
         ],
 });

@@ -82,13 +82,13 @@ function withSubjects<T>(
   );
 }
 
-function rotated<T>(items: readonly T[], by: number): T[] {
+export function rotated<T>(items: readonly T[], by: number): T[] {
   const first = by % items.length;
   return [...items.slice(first), ...items.slice(0, first)];
 }
 
 /** The time goes on until the last answer has come. */
-async function measureRound(
+export async function measureRound(
   { loops }: Pick<Operation, 'loops'>,
   step: Step,
   durationMs: number,

@@ -31,7 +31,7 @@ interface Unsupported {
   readonly unsupported: string;
 }
 
-interface Figures extends Measured {
+export interface Figures extends Measured {
   /** The median of the rounds. */
   readonly throughputPerSecond: number;
   /** Its inverse: with one operation at a time, how long one takes. */
@@ -42,10 +42,18 @@ interface Figures extends Measured {
 
 export type ActorRow = { readonly operation: string; readonly meaning: string } & (Figures | Unsupported);
 
+/** The pools by the size of their tasks. */
+export interface SizeRows {
+  /** Each round has a new pool and a new calling thread. */
+  readonly cold: readonly ActorRow[];
+  readonly warm: readonly ActorRow[];
+}
+
 export interface ActorsResult extends ResultContext {
   /** `threads` is the size of each pool. */
   readonly conditions: ActorConditions & { readonly threads: number };
   readonly rows: readonly ActorRow[];
+  readonly sizes: SizeRows;
 }
 
 /** @param outcomes Quorate's first */

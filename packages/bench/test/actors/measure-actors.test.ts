@@ -7,6 +7,7 @@ import type { Library } from '../../src/actors/library.ts';
 import { measureActors } from '../../src/actors/measure-actors.ts';
 import { poolOperation } from '../../src/actors/measure-pools.ts';
 import { actorTables, rowsOfOperation } from '../../src/actors/result.ts';
+import { sizeStep } from '../../src/actors/sizes.ts';
 import { ManualClock } from '../manual-clock.ts';
 import { rowsOf, wideLines } from '../terminal-text.ts';
 
@@ -68,6 +69,15 @@ test('a pool that returns the reply of another task gets no figures', async () =
   if (typeof step === 'string') throw new Error(step);
   expect(await step()).toBe(1);
   await expect(step()).rejects.toThrow('task 2 got the reply of task 1');
+});
+
+test("a pool that returns another task's bytes is noticed", async () => {
+  const step = sizeStep(
+    { name: 'copy', length: 2, isMoved: false },
+    { name: 'mine', run: async () => Uint8Array.of(0, 1) },
+  );
+  expect(await step()).toBe(1);
+  await expect(step()).rejects.toThrow('task 2 did not get its bytes back');
 });
 
 test('the table has medians and their ratio, within 80 columns', () => {
