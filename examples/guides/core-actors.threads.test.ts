@@ -1,8 +1,21 @@
 /** The code of docs/guides/core-actors.md that is not part of the crawler. */
-import { type ActorRef, CodedError, calls, defineActor, methods, type RefOf } from 'quorate/core';
+import { createReadStream, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import {
+  type ActorRef,
+  ActorSystem,
+  CodedError,
+  calls,
+  defineActor,
+  methods,
+  type RefOf,
+  streams,
+} from 'quorate/core';
 import { simulateActors } from 'quorate/simulation';
 import { expect, test } from 'vitest';
 import { serveSite } from '../crawler/site.ts';
+import { temporaryDirectory } from '../run-example.ts';
 
 test('a page that is dead or hangs becomes an expected failure', async () => {
   async function download(url: string, timeoutMs: number): Promise<string> {
@@ -73,4 +86,43 @@ test('a sequential actor loses no update across an await', async () => {
     await Promise.all([1, 2, 3].map((pages) => ref.ask(pages)));
     expect(saved).toEqual([1, 3, 6]);
   });
+});
+
+test('a handler passes its signal on, and a generator streams a file', async () => {
+  const downloader = defineActor((context) => ({
+    receive: methods({
+      async page(url: string) {
+        const response = await fetch(url, { signal: context.abortSignal() });
+        return response.text();
+      },
+    }),
+  }));
+
+  const parser = defineActor(() => ({
+    receive: methods({
+      async *rows(path: string) {
+        const input = createReadStream(path);
+        try {
+          for await (const line of createInterface({ input })) yield line.split(',');
+        } finally {
+          input.destroy();
+        }
+      },
+    }),
+  }));
+
+  using site = await serveSite();
+  await using system = await ActorSystem.start({ nodes: ['a'] });
+  const pages = system.local.spawn('pages', downloader, { turns: 'sequential' });
+  await expect(calls(pages, { timeoutMs: 50 }).page(new URL('/13', site.home).href)).rejects.toMatchObject({
+    code: 'ERR_ASK_TIMEOUT',
+  });
+  expect(await calls(pages, { timeoutMs: 30_000 }).page(site.home)).toContain('href');
+
+  const [parsers, path] = [system.local.spawn('parser', parser), join(temporaryDirectory(), 'rows.csv')];
+  const saved: string[][] = [];
+  const save = async (row: string[]) => saved.push(row);
+  writeFileSync(path, 'tea,2\n');
+  for await (const row of streams(parsers).rows(path)) await save(row);
+  expect(saved).toEqual([['tea', '2']]);
 });
