@@ -59,7 +59,7 @@ test('a repeated request gets the whole answer after kill -9', { tags: ['slow'] 
   expect(await broken).toBe('broken');
 
   const { url, ask, end } = await start();
-  expect((await ask('1', 'How')).status).toBe(409);
+  expect((await ask('1', 'How')).status).toBe(422);
   expect(await (await ask('1')).text()).toMatch(/^\n1\. .*up\.\n2\. .*sources\.\n3\. .*Done\.\n$/s);
   const cancelled = await ask('2');
   expect((await fetch(url, { method: 'DELETE' })).status).toBe(204);

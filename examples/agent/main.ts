@@ -46,12 +46,16 @@ async function route(request: IncomingMessage, response: ServerResponse): Promis
   return response.destroy();
 }
 
+function statusOf(error: unknown): number {
+  if (hasCode(error, 'ERR_OPTION_INVALID')) return 400;
+  if (hasCode(error, 'ERR_CONFLICT')) return 422;
+  return hasCode(error, 'ERR_COMMAND_FAILED') ? 409 : 503;
+}
+
 const server = createServer((request, response) => {
   route(request, response.setHeader('content-type', 'text/plain; charset=utf-8')).catch((error) => {
-    const isConflict = hasCode(error, 'ERR_CONFLICT') || hasCode(error, 'ERR_COMMAND_FAILED');
-    const status = isConflict ? 409 : hasCode(error, 'ERR_OPTION_INVALID') ? 400 : 503;
     if (response.headersSent) response.destroy();
-    else response.writeHead(status).end(`${messageOf(error)}\n`);
+    else response.writeHead(statusOf(error)).end(`${messageOf(error)}\n`);
   });
 }).listen(Number(port), '127.0.0.1');
 await once(server, 'listening');

@@ -1,21 +1,21 @@
 /** A route that a client can call again after it has lost the response. */
 import type { IncomingHttpHeaders } from 'node:http';
-import { CodedError, type GroupSource, hasCode } from 'quorate';
+import { type GroupSource, hasCode } from 'quorate';
 import { DurableActors } from 'quorate/services';
-import account from '../library/account.ts';
+import debt from './debt.ts';
 
 export async function paymentRoute(cluster: GroupSource) {
-  const accounts = await DurableActors.open(cluster, 'account', account);
+  const debts = await DurableActors.open(cluster, 'debt', debt);
 
   return async (reader: string, cents: number, headers: IncomingHttpHeaders) => {
     const idempotencyKey = headers['idempotency-key'];
     if (idempotencyKey === undefined || !Number.isInteger(cents) || cents < 1) return { status: 400 };
     try {
-      return { status: 200, owed: await accounts.at(reader, { idempotencyKey }).pay(cents) };
+      const { isBooked, owed } = await debts.at(reader, { idempotencyKey }).pay(cents);
+      return { status: isBooked ? 200 : 400, owed };
     } catch (error) {
       if (hasCode(error, 'ERR_OPTION_INVALID')) return { status: 400 };
-      if (hasCode(error, 'ERR_CONFLICT')) return { status: 409 };
-      if (error instanceof CodedError && error.details['code'] === 'OVERPAID') return { status: 422 };
+      if (hasCode(error, 'ERR_CONFLICT')) return { status: 422 };
       throw error;
     }
   };
