@@ -14,7 +14,7 @@ const context = { position: 1, timeMs: 0, leaseTimeMs: 0, random: () => 0, notif
 export const call = (id: string, method: string, ...args: unknown[]) =>
   [kind.call, id, method, args] as const;
 export type Machine = ReturnType<typeof createEffectMachine>;
-type Entry = Extract<Prepared, object>;
+export type Entry = Extract<Prepared, object>;
 
 /** A group with one replica for each definition. */
 export class Log {
@@ -25,6 +25,7 @@ export class Log {
   readonly warn = (line: string) => this.warnings.push(line);
   clock: Pick<Clock, 'nowMs' | 'after'> = { nowMs: () => 0, after: () => ({ cancel() {} }) };
   bytesMax = 2 ** 24;
+  hasRivals = false;
 
   constructor(definitions: StateMachineDefinition[], name = 'left') {
     this.machines = definitions.map((definition) => definition.create() as Machine);

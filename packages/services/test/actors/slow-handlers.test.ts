@@ -259,16 +259,18 @@ test.each<[string, keyof typeof ways, (app: Awaited<ReturnType<typeof start>>) =
     ({ apps }) => apps.slice(1).map(({ process }) => process.kill()),
   ],
   ['etcd is down', 'etcd', ({ world }) => (world.etcd.isDown = true)],
-])('the calls in the queue name the missing quorum when %s', (_, way, strike) =>
+])('the calls in the queue name the same outage as proposed ones when %s', (_, way, strike) =>
   play(ways[way] as Way, async (app) => {
     await strike(app);
-    const codes = await times(firstWindow + 2, () =>
+    const errors = await times(firstWindow + 2, () =>
       app.workers
         .at('a')
         .count(0)
-        .catch(({ code }) => code),
+        .catch((error) => error),
     );
-    expect(codes.slice(firstWindow)).toEqual(['ERR_NO_QUORUM', 'ERR_NO_QUORUM']);
+    const [outage] = errors[0].details.outages;
+    const expected = { code: 'ERR_NO_QUORUM', message: expect.stringContaining(outage) };
+    expect(errors.slice(firstWindow)).toMatchObject([expected, expected]);
   }),
 );
 
@@ -301,6 +303,19 @@ test('only the call with the ticket gets a slow outcome', () =>
     await world.sleep(300);
     expect(await attempt()).toMatchObject({ code: timersBehind });
     expect(await attempt(details.ticket)).toBe(1);
+  }));
+
+test('a slow outcome is void once another node has led, which may have run its actor at a later time', () =>
+  play(ways['one process'], async ({ world, group, runs }) => {
+    const attempt = (ticket = 0) =>
+      group.propose([...call('a', 'work', 200), ticket]).catch(({ details }) => details);
+    const { details } = (await attempt()) as { details: Postponement };
+    const { leader = '', members } = group.status();
+    await group.transferLeadership(members.find((node) => node !== leader) as string);
+    await group.transferLeadership(leader);
+    await world.sleep(300);
+    expect(await attempt(details.ticket)).toMatchObject({ code: timersBehind });
+    expect(runs).toEqual([200, 200]);
   }));
 
 test.for([

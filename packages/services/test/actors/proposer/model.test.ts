@@ -1,0 +1,238 @@
+// @module-tag slow
+/**
+ * The proposer against a model. A seed draws the calls, their keys, what callers do with their tickets, the boundaries of
+ * batches, the duration of each run, and the delay or loss of each entry.
+ */
+import assert from 'node:assert/strict';
+import { builtInKey, slowHandlerMs, wallTimeKey } from '@quorate/consensus/internal';
+import { oneOf, World } from '@quorate/simulation/internal';
+import { expect, test } from 'vitest';
+import { withKey } from '../../../src/actors/caller/keyed-calls.ts';
+import {
+  decoded,
+  keyReused,
+  type Postponement,
+  runAgain,
+  timersBehind,
+} from '../../../src/actors/message.ts';
+import type { StoredValue } from '../../../src/value.ts';
+import { call, type Entry, Log, type Machine } from '../log.ts';
+import { actions, Model, type Run, type Work } from './model.ts';
+import { ScriptedThreads } from './scripted-threads.ts';
+
+interface Setting {
+  /** Under a leader, they lead in turn. */
+  readonly proposers: number;
+  readonly hasRivals?: boolean;
+  /** Whether entries and tickets get lost, callers give up, and entries overflow. */
+  readonly hasFaults?: boolean;
+  readonly durationsMs: readonly number[];
+}
+
+interface Call {
+  readonly id: string;
+  readonly work: Work;
+  /** Its proposer, if there is no leader. */
+  readonly home: number;
+  ticket: number;
+}
+
+const seeds = Number(process.env['QUORATE_MODEL_SEEDS'] ?? 25);
+const ids = ['a', 'a', 'b', 'c'];
+const callsPerSeed = 60;
+const mixedMs = [0, 0, 0, 0, 0, 0, 0, 0, 2, 6, 30, 70, 300];
+const smallEntryBytes = 8_000;
+const startMs = 1.8e12;
+
+class Play {
+  readonly world: World;
+  readonly model: Model;
+  /** How often a call has come back without an answer. */
+  returns = 0;
+  readonly #setting: Setting;
+  readonly #log: Log;
+  readonly #ready = new Set<Call>();
+  readonly #answered = new Set<Call>();
+  #tenure = 0;
+  #journalFrom = 0;
+
+  constructor(seed: number, setting: Setting) {
+    this.world = new World({ seed });
+    this.model = new Model(() => ({
+      durationMs: this.#pick(setting.durationsMs),
+      throws: this.#pick([true, false]),
+    }));
+    this.#setting = setting;
+    this.#log = new Log(Array(setting.proposers).fill(this.model.definition));
+    this.#log.clock = {
+      nowMs: () => this.world.time.nowMs,
+      after: (ms, run) => this.world.time.after(ms, run),
+    };
+    this.#log.hasRivals = setting.hasRivals === true;
+    if (this.#strikes(0.5)) this.#log.bytesMax = smallEntryBytes;
+  }
+
+  async run(): Promise<void> {
+    const proposing = this.#log.machines.map((machine, at) => this.#propose(machine, at));
+    await Promise.all([this.#makeCalls(), ...proposing]);
+  }
+
+  async #makeCalls(): Promise<void> {
+    const { proposers, hasRivals, durationsMs } = this.#setting;
+    const calls: Call[] = [];
+    while (calls.length < callsPerSeed) {
+      const name = `call ${calls.length}`;
+      const fresh: Work = {
+        name,
+        action: this.#pick(actions),
+        key: this.#pick([undefined, undefined, name, name, 'reused']),
+        readsTime: this.#pick([true, false]),
+        leastMs: this.#pick(durationsMs),
+        resultLength: this.#pick([0, 0, 3_000]),
+      };
+      const earlier = calls.at(-this.#pick([1, 1, 2, 10]));
+      const repeats = earlier?.work.key !== undefined && this.#pick([true, false]);
+      const { id, work } = repeats ? earlier : { id: this.#pick(ids), work: fresh };
+      const made = { id, work, home: this.world.random.below(proposers), ticket: 0 };
+      calls.push(made);
+      this.#ready.add(made);
+      if (!hasRivals && this.#strikes(0.2)) this.#tenure += 1;
+      await this.world.sleep(this.#pick([0, 0, 0, 5, 30, 300]));
+    }
+  }
+
+  async #propose(machine: Machine, self: number): Promise<void> {
+    const { world, model } = this;
+    const { proposers, hasRivals } = this.#setting;
+    const threads = new ScriptedThreads(world.time, model.definition, () => model.spentMs);
+    let committedAtMs = 0;
+    while (this.#answered.size < callsPerSeed || model.hasWorkLeft) {
+      await world.sleep(this.#pick([1, 10, 30]));
+      const tenure = this.#tenure;
+      if (!hasRivals && tenure % proposers !== self) continue;
+      const stamp = { ms: startMs + Math.floor(world.time.nowMs), isAgreed: true };
+      const isWake = machine[wallTimeKey].wakeAtMs() <= stamp.ms && this.#pick([true, false]);
+      const own = [...this.#ready].filter(({ home }) => !hasRivals || home === self);
+      const batch = isWake ? [] : own.slice(0, this.#pick([1, 3, 20, 20]));
+      if (batch.length === 0 && !isWake) continue;
+      for (const one of batch) this.#ready.delete(one);
+      const proposing = { ...this.#log, stamp, tenure, threads };
+      const entry = await machine[builtInKey].effects?.prepare(batch.map(commandOf), proposing);
+      if (typeof entry !== 'object') continue;
+      committedAtMs = Math.max(committedAtMs + 1, world.time.nowMs + this.#pick([0, 5, 60]));
+      world.time.after(committedAtMs - world.time.nowMs, () => {
+        const isLost = hasRivals ? this.#strikes(0.05) : tenure !== this.#tenure;
+        if (isLost) for (const one of batch) this.#ready.add(one);
+        else this.#apply(entry, stamp.ms, batch);
+      });
+    }
+  }
+
+  #apply(entry: Entry, stampMs: number, batch: readonly Call[]): void {
+    const { model } = this;
+    this.#log.stamp.ms = stampMs;
+    const answers = this.#log.apply(entry);
+    const answered = answers.map((answer) => model.runs[Number(textOf(answer))]);
+    const journal = this.#readJournal();
+    for (const run of journal)
+      assert(run.cause !== 'call' || answered.includes(run), 'a call that takes effect gets its answer');
+    const unrecorded = new Set(
+      answered.flatMap((run) => (run && !model.counted.has(run) && !journal.includes(run) ? run : [])),
+    );
+    for (const run of unrecorded)
+      assert(run.hasThrown || run.work.action === 'look', 'a call that returns takes effect');
+    for (const run of [...journal, ...unrecorded].sort((one, other) => one.number - other.number))
+      model.count(run);
+    const resultBytes = answered.reduce(
+      (sum, run) => sum + (run?.hasThrown ? 0 : (run?.work.resultLength ?? 0)),
+      0,
+    );
+    assert(entry.effects.length <= this.#log.bytesMax, 'the effects fit into their entry');
+    assert(resultBytes <= this.#log.bytesMax + 3_000, 'the results exceed the limit by at most the last');
+    for (const [at, one] of batch.entries()) this.#answer(one, answers[at], answered[at]);
+  }
+
+  #readJournal(): Run[] {
+    const { mail } = (this.#log.machines[0] as Machine)[builtInKey].state();
+    const notes = [...(mail.outboxes.get('journal')?.range(this.#journalFrom) ?? [])];
+    this.#journalFrom = mail.lastNumber + 1;
+    return notes.map(([, { toId }]) => this.model.runs[Number(toId)] as Run);
+  }
+
+  #answer(made: Call, answer: unknown, run: Run | undefined): void {
+    const { code, details } = answer as { code?: unknown; details?: Postponement };
+    if (answer === runAgain || code === timersBehind) return this.#repeat(made, details);
+    const first = this.model.firstRunOf(made.id, made.work);
+    if (first !== undefined && first.work.name !== made.work.name) assert.equal(code, keyReused);
+    else {
+      assert.equal(run?.work.name, made.work.name, `a call gets its own answer: ${JSON.stringify(answer)}`);
+      assert.equal(run, first ?? run, 'a repetition gets the first result');
+    }
+    this.#answered.add(made);
+  }
+
+  #repeat(made: Call, postponement: Postponement | undefined): void {
+    this.returns += 1;
+    if (this.#strikes(0.01)) return void this.#answered.add(made);
+    made.ticket = this.#strikes(0.02) ? 0 : (postponement?.ticket ?? made.ticket);
+    const pauseMs = (postponement?.retryMs ?? 0) + this.#pick([0, 50, 200]);
+    this.world.time.after(pauseMs, () => this.#ready.add(made));
+  }
+
+  #pick<Item>(items: readonly Item[]): Item {
+    return oneOf(this.world.random, items);
+  }
+
+  #strikes(share: number): boolean {
+    return this.#setting.hasFaults === true && this.world.random.chance(share);
+  }
+}
+
+function commandOf({ id, work, ticket }: Call): unknown {
+  const plain = call(id, 'call', work);
+  return (work.key === undefined ? plain : withKey(plain, work.key, false)).toSpliced(4, 1, ticket);
+}
+
+function textOf(answer: unknown): unknown {
+  return (answer as Partial<Error>).message ?? decoded(answer as StoredValue);
+}
+
+async function playSeeds(setting: Setting, check?: (play: Play) => void): Promise<void> {
+  for (let seed = 1; seed <= seeds; seed++) {
+    const play = new Play(seed, setting);
+    try {
+      await play.world.complete('all work', play.run(), 60_000);
+      check?.(play);
+    } catch (cause) {
+      throw new Error(`seed ${seed} fails`, { cause });
+    } finally {
+      play.world.end();
+    }
+  }
+}
+
+/** A run that throws is left out, because a later result with its key takes its place. */
+function wastedRunsOf({ runs, counted }: Model): Run[] {
+  return runs.filter((run) => !counted.has(run) && !run.hasThrown);
+}
+
+test('without faults, each quick call is answered by its first entry, and no run is wasted', () =>
+  playSeeds({ proposers: 1, durationsMs: [0] }, ({ model, returns }) => {
+    expect([returns, wastedRunsOf(model)]).toEqual([0, []]);
+  }));
+
+test('without faults, the outcome of a slow call is wasted only before its method is known to be slow', () =>
+  playSeeds({ proposers: 1, durationsMs: mixedMs }, ({ model }) => {
+    const [, ...later] = model.runs.filter((run) => run.cause === 'call' && run.durationMs > slowHandlerMs);
+    expect(wastedRunsOf(model).filter((run) => later.includes(run))).toEqual([]);
+  }));
+
+test('the rules hold while leaders change', () =>
+  playSeeds({ proposers: 2, hasFaults: true, durationsMs: mixedMs }));
+
+test.for([
+  ['quick', [0]],
+  ['mixed', mixedMs],
+] as const)('the rules hold among three rivals with %s runs', ([, durationsMs]) =>
+  playSeeds({ proposers: 3, hasRivals: true, hasFaults: true, durationsMs }),
+);
