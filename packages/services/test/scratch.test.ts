@@ -58,7 +58,7 @@ type Instance = SimulatedInstance<typeof blob>;
 
 function withScratch(workload: (run: Run) => Promise<void>, engine?: 'postgres'): Promise<void> {
   return simulateInstances({ ...options, ...(engine && { engine }) }, (run) =>
-    workload(Object.assign(run, { hasScratchDisks: true, cacheBytes })),
+    workload(Object.assign(run, { cacheBytes })),
   );
 }
 
@@ -256,7 +256,7 @@ test('a group that is loaded again delivers its messages, under a new name in th
 
 test('a group that is loaded again notices that the store has lost what it had read', () =>
   simulateInstances({ ...options, mayFail: true }, async (run) => {
-    const instance = await Object.assign(run, { hasScratchDisks: true, cacheBytes }).start();
+    const instance = await Object.assign(run, { cacheBytes }).start();
     const data = await actorsOf(instance);
     await data.write(0);
     await run.sleep(5_000);

@@ -35,7 +35,11 @@ test.each<[number, RegExp, Plan]>([
     /quorate recover/,
     { way: 'one-process', features: ['bank', 'longLocks'], drill: 'relyOnReplacement' },
   ],
-  [57, /quorate restore/, { way: 'shared-directory', features: ['bank'], drill: 'crowdShards' }],
+  [
+    57,
+    /quorate restore/,
+    { way: 'shared-directory', features: ['bank', 'takeOverLock'], drill: 'crowdShards' },
+  ],
   [
     10,
     /quorate restore/,
@@ -44,7 +48,7 @@ test.each<[number, RegExp, Plan]>([
   [
     5,
     /all instances stop/,
-    { way: 'etcd', features: ['bank'], drill: 'crashAnyMember', lastingFault: 'drift' },
+    { way: 'etcd', features: ['bank', 'auctions'], drill: 'crashAnyMember', lastingFault: 'drift' },
   ],
   [
     68,
@@ -250,7 +254,7 @@ describe('seeds that have found a fault', () => {
   test('a timer that migrates its actor waits for a minute if a heap is full', async () => {
     const plan: Plan = {
       way: 'postgres',
-      features: ['bank', 'history', 'catalog', 'earlyElections', 'loadsAhead', 'scratch'],
+      features: ['bank', 'history', 'catalog', 'scratchFaults'],
       slowWork: 'statements',
     };
     await passing(96400134, plan);
@@ -259,7 +263,7 @@ describe('seeds that have found a fault', () => {
   test('an instance that verifies its snapshots does not fall behind the slow commands of the others', async () => {
     const plan: Plan = {
       way: 'postgres',
-      features: ['bank', 'earlyElections', 'loadsAhead'],
+      features: ['bank'],
       slowWork: 'commands',
       drill: 'crashAnyMember',
       lastingFault: 'drift',

@@ -227,6 +227,13 @@ export const plantedBugs: readonly PlantedBug[] = [
     red: /keyedCall-\d+ has (got two different answers|taken effect \d+ times)/,
   },
   {
+    bug: 'a run that only reads the time keeps the tag of its actor',
+    removals: [method('services/src/actors/proposer/draft.ts#Draft#renewTag', () => () => undefined)],
+    way: 'postgres',
+    features: ['auctions'],
+    red: /the time of auction-\d+ has gone back/,
+  },
+  {
     bug: 'a message whose handler has thrown is dropped',
     removals: [
       method(

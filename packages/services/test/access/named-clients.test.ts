@@ -196,7 +196,6 @@ test('a revoked client learns of it while a member is down, and works again when
 test('a change of rights ends the watches that have lost theirs, and no others', () =>
   new Site().play(async (site) => {
     // As on real threads, opening the actors waits for their handlers, which a reader must be able to do.
-    site.world.handlerLoadMs = 50;
     const member = await site.start({ report: { read: ['@services', 'cart'] } });
     const [ownKv, ownCarts] = [await Kv.open(member), await DurableActors.open(member, 'cart', cart)];
     const report = await site.connect('report');

@@ -36,7 +36,6 @@ export function installPlatform(thread: SimulatedThread, { modules, ...own }: Pr
         .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     onStatement: (text) => thread.spend(kernel.world.statementMs(text)),
     cacheBytes: kernel.world.cacheBytes,
-    loadsHandlersAhead: kernel.world.handlerLoadMs !== undefined,
     loadModule: loaderOf(thread, modules),
     runAside: (order) => simulateAside(thread, platform, order),
 
@@ -50,7 +49,8 @@ export function installPlatform(thread: SimulatedThread, { modules, ...own }: Pr
     fileSystem,
     nodeDisk: () => fileSystem,
     makePrivateFolder: fileSystem.makeDirectory,
-    openScratchFile: kernel.world.hasScratchDisks ? () => kernel.scratch.open(thread) : undefined,
+    loadsHandlersAhead: true,
+    openScratchFile: () => kernel.scratch.open(thread),
     async lockDirectory(directory) {
       await fileSystem.makeDirectory(directory);
       return lock(thread, directory, own.pid);

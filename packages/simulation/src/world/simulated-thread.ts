@@ -16,7 +16,6 @@ export interface Surroundings extends SocketsParts {
   readonly etcd: SimulatedEtcd;
   readonly postgres: SimulatedPostgres;
   readonly disksHaveSize: boolean;
-  readonly hasScratchDisks: boolean;
   readonly cacheBytes: number | undefined;
   readonly handlerLoadMs: number | undefined;
   statementMs(text: string): number;

@@ -29,14 +29,9 @@ export class World {
   readonly postgres: SimulatedPostgres;
   /** Whether the threads that start from now on can ask their disks for free space. */
   disksHaveSize = false;
-  /** Whether the threads that start from now on have `Platform.openScratchFile`. */
-  hasScratchDisks = false;
   /** For the threads that start from now on. See `Platform.cacheBytes`. */
   cacheBytes: number | undefined;
-  /**
-   * How long a handler thread takes to load a module, for the threads that start from now on. Setting it also turns on
-   * `Platform.loadsHandlersAhead`, which is otherwise off so that stored seeds keep their timing.
-   */
+  /** How long the handler threads that start from now on take to load a module. Default: drawn for each load. */
   handlerLoadMs: number | undefined;
   /** How long an SQL statement takes in the thread of a node. */
   statementMs: (text: string) => number = () => 0;

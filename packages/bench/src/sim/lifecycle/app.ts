@@ -2,6 +2,7 @@
 import { CodedError, hasCode } from '@quorate/core';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
+import { Auctions, auctionsOf } from './auctions.ts';
 import { Bank } from './bank.ts';
 import { Carts, cartsOf } from './carts.ts';
 import { Catalog } from './catalog.ts';
@@ -47,10 +48,15 @@ export class App {
     const catalog = run.has('catalog') ? await Catalog.open(run, cluster, migrations) : undefined;
     const openCarts = () => DurableActors.open(cluster, 'carts', cartsOf(run, taskOf(0)), { jobs });
     const carts = run.has('keyedCalls') ? new Carts({ ...base, kv, actors: await openCarts() }) : undefined;
+    const openAuctions = () => DurableActors.open(cluster, 'auctions', auctionsOf(run));
+    const auctions = run.has('auctions') ? new Auctions(run, base.process, await openAuctions()) : undefined;
     const files = cluster.isOnStore
       ? undefined
       : await Files.open(cluster, { blockBytes: 65_536, smallFileBytes: 1_024, lostAfterMs, ttlMs });
-    return new App({ ...base, kv, locks, jobs, orders, bank, sqlBank, catalog, carts, files }, release);
+    return new App(
+      { ...base, kv, locks, jobs, orders, bank, sqlBank, catalog, carts, auctions, files },
+      release,
+    );
   }
 
   private constructor(services: Services, release: number) {
@@ -63,6 +69,7 @@ export class App {
         (kind !== 'sqlTransfer' || services.sqlBank !== undefined) &&
         (kind !== 'product' || services.catalog !== undefined) &&
         (kind !== 'keyedCall' || services.carts !== undefined) &&
+        (kind !== 'auction' || services.auctions !== undefined) &&
         (kind !== 'command' || release > 0),
     );
   }

@@ -16,7 +16,7 @@ export class DirectorySite extends MemberSite {
 
   install(): void {
     const shared = this.way === 'shared-directory';
-    const storage = { directory: this.#directory, shared, takeOverLock: !this.run.has('earlyElections') };
+    const storage = { directory: this.#directory, shared, takeOverLock: this.run.has('takeOverLock') };
     for (const name of shared ? ['app1', 'app2', 'app3'] : ['app'])
       this.addServer(name, this.terminal, (process, configuration) =>
         process.start({ ...this.optionsOf(configuration), nodes: this.#founders, storage }),

@@ -207,7 +207,7 @@ export class Faults {
       run.background(this.#strikeOnce(random.fork(`strike ${left}`)));
     if (way === 'machines' && random.chance(0.3)) this.#slowDown(random);
     if (random.chance(0.3)) this.#setClock(random);
-    if (isStore(way) && run.has('scratch')) run.background(this.#strikeScratch(random.fork('scratch')));
+    if (isStore(way) && run.has('scratchFaults')) run.background(this.#strikeScratch(random.fork('scratch')));
   }
 
   async calm(): Promise<void> {

@@ -1,6 +1,7 @@
 /**
  * What a seed runs. Each choice has its own fork of the seed, so every combination occurs, and a new feature changes no
- * other choice. Tests store the plan with the seed, and whatever a plan does not name is off.
+ * other choice. Tests store the plan with the seed. A plan switches only workloads, faults and public options, so one that
+ * names nothing runs the product's defaults.
  */
 import { seededRandom } from '@quorate/core';
 import { drawWeighted } from '@quorate/simulation/internal';
@@ -21,12 +22,12 @@ export const featureShares = {
   longLocks: 0.15,
   /** Several processes repeat calls with idempotency keys. */
   keyedCalls: 0.4,
-  /** In a directory, first openings wait for no lease. The other seeds set `takeOverLock`, which rules that out. */
-  earlyElections: 0.7,
-  /** Leaders load the handlers ahead, and the opening of durable actors waits for that, as on real threads. */
-  loadsAhead: 0.8,
-  /** On a store, pages and snapshots go to scratch files, which fill up or are damaged. */
-  scratch: 0.8,
+  /** Several processes read the time in one actor. */
+  auctions: 0.4,
+  /** In a directory, the app sets this option, which rules out early elections. */
+  takeOverLock: 0.3,
+  /** On a store, the scratch files fill up or are damaged. */
+  scratchFaults: 0.8,
 };
 
 export const slowWorkWeights = { none: 5, handlers: 1, statements: 1, commands: 1 };

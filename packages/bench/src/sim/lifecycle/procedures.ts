@@ -214,8 +214,9 @@ const groupsByKind: Record<string, RegExp> = {
   transfer: /checking|savings/,
   sqlTransfer: /bank/,
   keyedCall: /carts|services/,
+  auction: /auctions/,
   product: /catalog/,
-  command: /^(?!quorate-|bank|carts|catalog|orders|checking|savings)/,
+  command: /^(?!quorate-|auctions|bank|carts|catalog|orders|checking|savings)/,
 };
 
 /** Two lost disks are the majority of a cluster of three, or of a shard. */

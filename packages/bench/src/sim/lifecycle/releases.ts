@@ -6,6 +6,7 @@ import { type ClusterOptions, defineStateMachine, type StateMachineDefinition } 
 import { defineSqlMachine, type Sql } from '@quorate/consensus/sql';
 import { type DurableActorDefinition, defineDurableActor, defineTask } from '@quorate/services';
 import { simulatedWorkerModules } from '@quorate/services/internal';
+import { auctionsOf } from './auctions.ts';
 import { accountsOf } from './bank.ts';
 import { cartsOf } from './carts.ts';
 import { productsOf } from './catalog.ts';
@@ -96,6 +97,7 @@ export function modulesOf(release: number, migrations: number, run: Run): Record
     [urlOf('checking').href]: accountsOf(release, run),
     [urlOf('savings').href]: accountsOf(release, run),
     [urlOf('carts').href]: cartsOf(run, taskOf(0)),
+    [urlOf('auctions').href]: auctionsOf(run),
     [urlOf('catalog').href]: productsOf(migrations, run),
     [urlOf('reports').href]: reportsOf(run),
     [urlOf('list').href]: slowListOf(run),
@@ -114,6 +116,7 @@ export function machinesOf(
       savings: urlOf('savings'),
       ...(run.has('catalog') && { catalog: urlOf('catalog') }),
       ...(run.has('keyedCalls') && { carts: urlOf('carts') }),
+      ...(run.has('auctions') && { auctions: urlOf('auctions') }),
       ...(run.hasSlowWork && { reports: urlOf('reports'), list: urlOf('list') }),
     },
     ...(release > 0 && { stateMachine: journal }),

@@ -3,6 +3,7 @@ import { type Clock, CodedError, messageOf, type Random, seededRandom } from '@q
 import { backoffMs } from '@quorate/core/internal';
 import { type Process, World } from '@quorate/simulation/internal';
 import { ExclusionMonitor } from '../../workloads/exclusion-monitor.ts';
+import type { AuctionActors } from './auctions.ts';
 import { Ballast } from './ballast.ts';
 import { Ledger, type Write } from './ledger.ts';
 import { Outage } from './outage.ts';
@@ -32,6 +33,7 @@ export class Run {
   readonly migrated = new Set<string>();
   /** How each process of the app repeats a call with an idempotency key. */
   readonly repeaters = new Map<Process, (write: Write) => Promise<void>>();
+  readonly bidders = new Map<Process, AuctionActors>();
   readonly story: string[] = [];
   /** Set while no call of the app may fail. */
   guarantee: { readonly when: string } | undefined;
@@ -50,8 +52,6 @@ export class Run {
     this.world.statementMs = (text) => this.workTime.statementMs(text);
     // A handful of actors fills it, so that they keep leaving the heap.
     this.world.cacheBytes = 2_048;
-    if (plan.features.includes('loadsAhead')) this.world.handlerLoadMs = 50;
-    this.world.hasScratchDisks = plan.features.includes('scratch');
     this.clock = this.world.machine('reference').spawn().clock;
   }
 

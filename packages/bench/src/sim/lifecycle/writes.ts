@@ -4,6 +4,7 @@ import type { Cluster } from '@quorate/consensus';
 import { hasCode } from '@quorate/core';
 import type { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import type { Process } from '@quorate/simulation/internal';
+import { type Auctions, requireTimesInOrder } from './auctions.ts';
 import type { Bank } from './bank.ts';
 import type { Carts } from './carts.ts';
 import type { Catalog } from './catalog.ts';
@@ -23,6 +24,7 @@ export interface Services {
   readonly bank: Bank | undefined;
   readonly sqlBank: SqlBank | undefined;
   readonly carts: Carts | undefined;
+  readonly auctions: Auctions | undefined;
   readonly catalog: Catalog | undefined;
   /** Undefined on a store. */
   readonly files: Files | undefined;
@@ -151,6 +153,14 @@ export const writeKinds = {
     make: async ({ carts }, write) => carts?.make(write),
     find: async ({ carts }, write) => carts?.has(write) ?? false,
     isFinished: async ({ carts }, write) => carts?.hasEffect(write) ?? false,
+  },
+  auction: {
+    make: async ({ auctions }, write) => auctions?.hold(write),
+    find: async ({ auctions }, write) => auctions?.has(write) ?? false,
+    async isFinished(_, write) {
+      requireTimesInOrder(write);
+      return true;
+    },
   },
   command: {
     async make({ run, cluster }, { id }) {

@@ -80,7 +80,6 @@ export class HandlerPool {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #startThread: (events: HandlerThreadEvents) => HandlerThread;
-  readonly #loadsAhead: boolean;
   readonly #modules: Module[] = [];
   /** The oldest first, whose code is the most optimized. */
   #members: Member[] = [];
@@ -88,16 +87,13 @@ export class HandlerPool {
   readonly #loadListeners = new Map<() => void, Module>();
   #trimTimer: Timer | undefined;
 
-  /** @param loadsAhead see `Platform.loadsHandlersAhead` */
   constructor(
     { clock, log }: { clock: Clock; log: Log },
     startThread: (events: HandlerThreadEvents) => HandlerThread,
-    loadsAhead = true,
   ) {
     this.#clock = clock;
     this.#log = log;
     this.#startThread = startThread;
-    this.#loadsAhead = loadsAhead;
   }
 
   /** Enters the definition in `handlerThreads`, unless it has no handlers for a thread. */
@@ -111,7 +107,7 @@ export class HandlerPool {
     handlerThreads.set(definition, {
       warm,
       loadAhead: (onEnd) => {
-        if (this.#loadsAhead) warm();
+        warm();
         if (onEnd !== undefined && this.#isLoading(module)) this.#loadListeners.set(onEnd, module);
       },
       isLoading: () => this.#isLoading(module),
@@ -129,7 +125,6 @@ export class HandlerPool {
 
   #isLoading(module: Module): boolean {
     return (
-      this.#loadsAhead &&
       this.#members.some((one) => one.modules.get(module) === 'loading') &&
       !this.#members.some((one) => !one.isHeld && isReady(one, module))
     );

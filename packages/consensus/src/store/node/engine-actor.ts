@@ -19,7 +19,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   platform.outliveAppErrors(context.log);
   let isOpen = false;
   const loader = nodeLoader(context, platform, { isOpen: () => isOpen, isRestartable: true });
-  const handlers = new HandlerPool(context, platform.startHandlerThread, platform.loadsHandlersAhead);
+  const handlers = new HandlerPool(context, platform.startHandlerThread);
   const machines = new NodeMachines(argument, loader, handlers);
   const machine = stateMachine === undefined ? undefined : await machines.loadUrl(stateMachine, { withinMs });
   const instance = { seen: seen.commit, warn: (message: string) => context.log.warn(message) };

@@ -43,7 +43,7 @@ export function scratchDiskOf({
   warn,
 }: ScratchDiskParts): ScratchDisk | undefined {
   const { openScratchFile } = platformOf(clock);
-  if (openScratchFile === undefined || directory === false) return undefined;
+  if (directory === false) return undefined;
   let retryAtMs: number | undefined;
   return {
     budgets,
