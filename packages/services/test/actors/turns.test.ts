@@ -35,6 +35,8 @@ function countWrites(world: World): { count: number } {
 /** When it returns, it is the turn of `far`, which learns that 90 ms later. */
 async function afterConflict(world: World) {
   const [near, far] = await Promise.all([start(world, 'near'), start(world, 'far')]);
+  // The instances announce the group and save its first snapshot, which a count of writes would include.
+  await world.sleep(1_000);
   far.link.oneWayMs = 100;
   const lost = far.actors
     .at('hot')

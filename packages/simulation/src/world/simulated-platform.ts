@@ -49,7 +49,6 @@ export function installPlatform(thread: SimulatedThread, { modules, ...own }: Pr
     fileSystem,
     nodeDisk: () => fileSystem,
     makePrivateFolder: fileSystem.makeDirectory,
-    loadsHandlersAhead: true,
     openScratchFile: () => kernel.scratch.open(thread),
     async lockDirectory(directory) {
       await fileSystem.makeDirectory(directory);

@@ -23,7 +23,8 @@ const methods = ['bid', 'look', 'refuse'] as const;
 type Methods = Record<(typeof methods)[number], (actor: never) => Reading>;
 export type AuctionActors = DurableActors<Auction, Methods>;
 
-/** The calls of an auction begin within this time, and a bid can take as long. */
+const rounds = 4;
+/** The calls of a round begin within this time, and a bid can take as long. */
 const spreadMs = 40;
 /** No fault moves a clock by less. */
 const wrongClockMs = 4_000;
@@ -33,7 +34,7 @@ export function auctionsOf({ noise, world }: Run): DurableActorDefinition<Auctio
     state: { bids: 0 },
     methods: {
       bid({ state, nowMs }) {
-        world.spend(oneOf(noise, [0, spreadMs]));
+        world.spend(oneOf(noise, [0, spreadMs, spreadMs]));
         return { place: 2 * state.bids++ + 1, nowMs };
       },
       look: ({ state, nowMs }) => ({ place: 2 * state.bids, nowMs }),
@@ -62,16 +63,19 @@ export class Auctions {
     const bidders = [...run.bidders].filter(([process]) => process.isRunning);
     const areClocksRight = (): boolean =>
       bidders.every(([{ clock }]) => Math.abs(clock.wallMs() - run.clock.wallMs()) < wrongClockMs);
-    const wereClocksRight = areClocksRight();
+    let wereClocksRight = areClocksRight();
     // The rule holds only for an actor that exists.
     const readings = [await this.#actors.at(write.id).bid()];
-    const calls = bidders.map(async ([process, actors]) => {
-      const method = actors.at(write.id)[oneOf(run.noise, methods)];
-      const answer = pause(process.clock, run.noise.below(spreadMs)).then(() => method().catch(readingIn));
-      readings.push(await run.within(process, answer));
-    });
-    await Promise.allSettled(calls);
-    readings.push(await this.#actors.at(write.id).look());
+    for (let round = 0; round < rounds; round++) {
+      wereClocksRight &&= areClocksRight();
+      const calls = bidders.map(async ([process, actors]) => {
+        const method = actors.at(write.id)[oneOf(run.noise, methods)];
+        const answer = pause(process.clock, run.noise.below(spreadMs)).then(() => method().catch(readingIn));
+        readings.push(await run.within(process, answer));
+      });
+      await Promise.allSettled(calls);
+      readings.push(await this.#actors.at(write.id).look());
+    }
     if (wereClocksRight && areClocksRight()) write.result = readings;
   }
 

@@ -13,7 +13,6 @@ import type { HandOverStep } from '../../client/groups/service-hand-over.ts';
 import { processServices, type ServiceRegistry } from '../../client/groups/service-registry.ts';
 import { Traffic } from '../../client/traffic.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
-import { platformOf } from '../../platform/platform.ts';
 import { startTimeoutMsDefault } from '../options/options.ts';
 import { AppModules } from './app-modules.ts';
 import { AppServices } from './app-services.ts';
@@ -135,9 +134,7 @@ export class App {
       loadTimeoutMsOf: (name) => this.connection.named.loadTimeoutMsOf(name),
       outagesOf: (name) => this.connection.named.outagesOf(name),
       loadingNote: () => host().loadingNote,
-      ...(platformOf(clock).loadsHandlersAhead && {
-        untilLoaded: (name, options) => this.connection.named.untilLoaded(name, options),
-      }),
+      untilLoaded: (name, options) => this.connection.named.untilLoaded(name, options),
     });
   }
 

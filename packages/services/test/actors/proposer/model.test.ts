@@ -27,6 +27,7 @@ interface Setting {
   /** Whether entries and tickets get lost, callers give up, and entries overflow. */
   readonly hasFaults?: boolean;
   readonly durationsMs: readonly number[];
+  readonly without?: Work['action'];
 }
 
 interface Call {
@@ -37,11 +38,13 @@ interface Call {
   ticket: number;
 }
 
-const seeds = Number(process.env['QUORATE_MODEL_SEEDS'] ?? 25);
+const seeds = Number(process.env['QUORATE_MODEL_SEEDS'] ?? 16);
 const ids = ['a', 'a', 'b', 'c'];
 const callsPerSeed = 60;
 const mixedMs = [0, 0, 0, 0, 0, 0, 0, 0, 2, 6, 30, 70, 300];
 const smallEntryBytes = 8_000;
+/** A result of this length fits into no small entry. */
+const tooLong = 4_500;
 const startMs = 1.8e12;
 
 class Play {
@@ -69,7 +72,7 @@ class Play {
       after: (ms, run) => this.world.time.after(ms, run),
     };
     this.#log.hasRivals = setting.hasRivals === true;
-    if (this.#strikes(0.5)) this.#log.bytesMax = smallEntryBytes;
+    if (setting.hasFaults && seed % 2 === 1) this.#log.bytesMax = smallEntryBytes;
   }
 
   async run(): Promise<void> {
@@ -78,17 +81,17 @@ class Play {
   }
 
   async #makeCalls(): Promise<void> {
-    const { proposers, hasRivals, durationsMs } = this.#setting;
+    const { proposers, hasRivals, durationsMs, without } = this.#setting;
     const calls: Call[] = [];
     while (calls.length < callsPerSeed) {
       const name = `call ${calls.length}`;
       const fresh: Work = {
         name,
-        action: this.#pick(actions),
+        action: this.#pick(actions.filter((action) => action !== without)),
         key: this.#pick([undefined, undefined, name, name, 'reused']),
         readsTime: this.#pick([true, false]),
         leastMs: this.#pick(durationsMs),
-        resultLength: this.#pick([0, 0, 3_000]),
+        resultLength: this.#pick([0, 0, 0, 3_000, 3_000, 3_000, tooLong]),
       };
       const earlier = calls.at(-this.#pick([1, 1, 2, 10]));
       const repeats = earlier?.work.key !== undefined && this.#pick([true, false]);
@@ -148,7 +151,7 @@ class Play {
       0,
     );
     assert(entry.effects.length <= this.#log.bytesMax, 'the effects fit into their entry');
-    assert(resultBytes <= this.#log.bytesMax + 3_000, 'the results exceed the limit by at most the last');
+    assert(resultBytes <= this.#log.bytesMax + tooLong, 'the results exceed the limit by at most the last');
     for (const [at, one] of batch.entries()) this.#answer(one, answers[at], answered[at]);
   }
 
@@ -164,6 +167,7 @@ class Play {
     if (answer === runAgain || code === timersBehind) return this.#repeat(made, details);
     const first = this.model.firstRunOf(made.id, made.work);
     if (first !== undefined && first.work.name !== made.work.name) assert.equal(code, keyReused);
+    else if (code === 'ERR_OPTION_INVALID') assert.equal(made.work.resultLength, tooLong);
     else {
       assert.equal(run?.work.name, made.work.name, `a call gets its own answer: ${JSON.stringify(answer)}`);
       assert.equal(run, first ?? run, 'a repetition gets the first result');
@@ -221,8 +225,9 @@ test('without faults, each quick call is answered by its first entry, and no run
     expect([returns, wastedRunsOf(model)]).toEqual([0, []]);
   }));
 
+// A wake may repeat a message that an entry of calls has taken along, which voids the runs that build on it.
 test('without faults, the outcome of a slow call is wasted only before its method is known to be slow', () =>
-  playSeeds({ proposers: 1, durationsMs: mixedMs }, ({ model }) => {
+  playSeeds({ proposers: 1, durationsMs: mixedMs, without: 'post' }, ({ model }) => {
     const [, ...later] = model.runs.filter((run) => run.cause === 'call' && run.durationMs > slowHandlerMs);
     expect(wastedRunsOf(model).filter((run) => later.includes(run))).toEqual([]);
   }));

@@ -110,6 +110,8 @@ export class Model {
     const { id, state } = actor;
     const { action, leastMs } = work;
     const drawn = this.#draw();
+    // A message fails at most once, because the pauses between its retries grow.
+    const isRetry = cause === 'message' && this.runs.some((other) => other.work.name === work.name);
     const run = {
       number: this.runs.length,
       id,
@@ -118,7 +120,7 @@ export class Model {
       saw: state.last,
       nowMs: work.readsTime || action === 'setTimer' ? actor.nowMs : undefined,
       durationMs: Math.max(leastMs, drawn.durationMs),
-      hasThrown: action === 'throw' && drawn.throws,
+      hasThrown: action === 'throw' && drawn.throws && !isRetry,
     };
     this.runs.push(run);
     this.spentMs += run.durationMs;
@@ -147,6 +149,7 @@ function writes({ action }: Work): boolean {
 function postedBy({ number, work: { leastMs } }: Run): Work[] {
   return [
     { name: `first of ${number}`, action: 'send', readsTime: true, leastMs: 0 },
-    { name: `second of ${number}`, action: 'write', leastMs },
+    { name: `second of ${number}`, action: 'throw', leastMs: 0 },
+    { name: `third of ${number}`, action: 'write', leastMs },
   ];
 }
