@@ -132,7 +132,8 @@ export class Operator<AnySite extends Site = Site> {
         this.anyServer.withApp((app) => app.requireFinished(write)),
       );
     const metrics = await this.anyServer.withCluster((cluster) => cluster.prometheus());
-    const invalid = /^.* (NaN|undefined)$/m.exec(metrics);
+    // The quantiles of a method without recent calls are NaN by convention.
+    const invalid = /^(?!quorate_actor_call_duration_seconds\{.* NaN$).* (NaN|undefined)$/m.exec(metrics);
     if (invalid !== null) throw new Error(`a metric has no value: ${invalid[0]}`);
   }
 
