@@ -262,6 +262,8 @@ export interface RunResult extends Measurement, Layout {
   readonly limitNote?: string;
   /** The number of unsuccessful operations, by error code. */
   readonly errors: Readonly<Record<string, number>>;
+  /** Only with `--state-machine`: the `ERR_COMMAND_FAILED` of `errors`, by the code that the app has thrown. */
+  readonly rejections?: Readonly<Record<string, number>>;
   /** The cluster's warnings and permanent node failures, without duplicates. */
   readonly warnings: readonly string[];
 }

@@ -7,6 +7,7 @@ import { type Load, unhurried, type WorkloadKind, type WorkloadSettings } from '
 import { type AppModules, loadCommands, moduleUrl } from './app-modules.ts';
 import { watchReplicas } from './check-replicas.ts';
 import type { CommandOutcomes } from './command-ledger.ts';
+import { countRejection } from './rejections.ts';
 
 export const appKind: WorkloadKind = {
   name: 'app',
@@ -49,6 +50,7 @@ async function appLoad(cluster: Cluster, settings: WorkloadSettings): Promise<Lo
   const outcomes: CommandOutcomes = { count: 0, failed: new Set(), unknown: new Set() };
   const check = isRecorded ? watchReplicas(cluster, outcomes) : undefined;
   const errors = new Map<string, number>();
+  const rejections = new Map<string, number>();
   const callOptions = { timeoutMs };
   let hasResult = false;
   let firstRejection: unknown;
@@ -67,6 +69,7 @@ async function appLoad(cluster: Cluster, settings: WorkloadSettings): Promise<Lo
         if (!hasCode(error, 'ERR_COMMAND_FAILED')) throw error;
         firstRejection ??= error;
         countError(errors, error);
+        countRejection(rejections, error as CodedError);
       }
     },
     succeeded: () => undefined,
@@ -81,6 +84,7 @@ async function appLoad(cluster: Cluster, settings: WorkloadSettings): Promise<Lo
   return {
     operations,
     errors,
+    rejections,
     async conclude() {
       if (mistake !== undefined) throw mistake;
       if (firstRejection !== undefined && !hasResult)

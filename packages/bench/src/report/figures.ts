@@ -313,12 +313,18 @@ export function showPayload(payloadBytes: number): string {
 }
 
 /** What there is to say of a run beyond its figures, a line for each. */
-export function notesOf(run: Pick<RunResult, 'verdictNote' | 'limitNote' | 'errors' | 'warnings'>): string[] {
-  const { verdictNote, limitNote, errors, warnings } = run;
-  const codes = Object.entries(errors).map(([code, count]) => `${showCount(count)} × ${code}`);
+export function notesOf(
+  run: Pick<RunResult, 'verdictNote' | 'limitNote' | 'errors' | 'rejections' | 'warnings'>,
+): string[] {
+  const { verdictNote, limitNote, errors, rejections = {}, warnings } = run;
+  const countsNote = (title: string, counts: RunResult['errors']): string[] => {
+    const codes = Object.entries(counts).map(([code, count]) => `${showCount(count)} × ${code}`);
+    return codes.length === 0 ? [] : [`${title}: ${codes.join(', ')}`];
+  };
   return [
     ...(verdictNote === undefined ? [] : [verdictNote]),
-    ...(codes.length === 0 ? [] : [`operations that did not end well: ${codes.join(', ')}`]),
+    ...countsNote('operations that did not end well', errors),
+    ...countsNote('of these, the state machine rejected', rejections),
     ...(limitNote === undefined ? [] : [limitNote]),
     ...warnings,
   ];

@@ -33,7 +33,7 @@ const loadEnds = 0.85;
  */
 export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise<RunResult> {
   const loaded = await loadWithProgress(plan, onProgress);
-  const { load, struck, errors, warnings, evidence, conflicts, migration, observed } = loaded;
+  const { load, struck, errors, rejections, warnings, evidence, conflicts, migration, observed } = loaded;
   if (evidence !== undefined) onProgress(loadEnds, `${nameOf(plan)}: history`);
   const cost = evidence && !plan.simulated && !observed ? await recordingMicroseconds(plan) : undefined;
   const verdict = await judge(plan, evidence);
@@ -93,6 +93,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     ratePerSecond: plan.ratePerSecond ?? null,
     slices: load.slices,
     errors: Object.fromEntries(errors),
+    ...(rejections && { rejections: Object.fromEntries(rejections) }),
     warnings: [...warnings, ...quorumWarnings(plan.algorithm), ...skippedFaultLines(plan, struck.length)],
     ...observed,
   };

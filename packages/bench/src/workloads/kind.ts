@@ -80,6 +80,8 @@ export interface Load {
   readonly probes?: Workload<unknown>;
   /** How many operations ended with which code. */
   readonly errors: ReadonlyMap<string, number>;
+  /** See `RunResult.rejections`. */
+  readonly rejections?: ReadonlyMap<string, number>;
   readonly conflicts?: ConflictCounts;
   /** To be called after the last operation, while the cluster still serves. Undefined: nothing was recorded. */
   conclude(): Promise<Evidence | undefined>;

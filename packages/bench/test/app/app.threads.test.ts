@@ -63,7 +63,11 @@ async function open(app: ReturnType<typeof writeApp>) {
 
 test('an app that rejects some commands passes on both algorithms while its leader is killed', async () => {
   const app = writeApp(
-    "apply(n) { if (n === 7) throw new Error('too low'); return (sum += n); }",
+    `apply(n) {
+      if (n === 7) throw new Error('a bug');
+      if (n < 2) throw Object.assign(new Error('too low'), { code: 'TOO_LOW' });
+      return (sum += n);
+    }`,
     // Only a new instance of this module sends 7 again in the second run.
     '() => calls++',
   );
@@ -76,9 +80,11 @@ test('an app that rejects some commands passes on both algorithms while its lead
     workload: 'app',
     verified: true,
     audit: { lost: 0, doubled: 0 },
-    errors: { ERR_COMMAND_FAILED: 1 },
+    errors: { ERR_COMMAND_FAILED: 3 },
+    rejections: { TOO_LOW: 2, '(no code)': 1 },
   };
   expect(result?.runs).toMatchObject([passed, passed]);
+  expect(stdout).toContain('2 × TOO_LOW');
   expect(stdout).toContain('One run cannot tell');
 });
 
