@@ -1,5 +1,8 @@
 /** What one reader owes the library. */
+import { defineRejection } from 'quorate';
 import { defineDurableActor } from 'quorate/services';
+
+export const Overpaid = defineRejection<{ excess: number }>('OVERPAID');
 
 export default defineDurableActor({
   state: { owed: 0 },
@@ -10,7 +13,7 @@ export default defineDurableActor({
     },
     pay({ state }, cents: number) {
       state.owed -= cents;
-      if (state.owed < 0) throw Object.assign(new Error('That is too much.'), { code: 'OVERPAID' });
+      if (state.owed < 0) throw new Overpaid('That is too much.', { excess: -state.owed });
       return state.owed;
     },
   },

@@ -1,7 +1,7 @@
 /** The first program of the guide to durable actors. The comments show what it prints. */
 import { Cluster } from 'quorate';
 import { DurableActors } from 'quorate/services';
-import account from './account.ts';
+import account, { Overpaid } from './account.ts';
 
 await using cluster = await Cluster.start({
   nodes: 3,
@@ -16,7 +16,7 @@ console.log(await accounts.get('ada')); // { owed: 300 }
 console.log(await accounts.get('alan')); // undefined
 
 await ada.pay(5_000).catch((error) => {
-  console.log(error.code, error.details.code); // ERR_COMMAND_FAILED OVERPAID
+  console.log(error.code, Overpaid.from(error)?.details); // ERR_COMMAND_FAILED { excess: 4700 }
 });
 console.log(await accounts.get('ada')); // { owed: 300 }
 

@@ -1,6 +1,8 @@
 /** Sells several seats together or not at all. */
 import { crc32 } from 'node:zlib';
-import { defineStateMachine } from 'quorate';
+import { defineRejection, defineStateMachine } from 'quorate';
+
+export const Taken = defineRejection<{ seat: string }>('TAKEN');
 
 type Sale = { seats: string[]; buyer: string };
 
@@ -16,8 +18,7 @@ export default defineStateMachine<Sale, { buyerOf: string }, number, string | nu
   return {
     apply({ seats, buyer }) {
       const seat = seats.find((wanted) => buyers.has(wanted));
-      if (seat !== undefined)
-        throw Object.assign(new Error(`${seat} is taken`), { code: 'TAKEN', details: { seat } });
+      if (seat !== undefined) throw new Taken(`${seat} is taken`, { seat });
       for (const free of new Set(seats)) sell(free, buyer);
       return buyers.size;
     },

@@ -1,5 +1,6 @@
 /** Seats that are reserved for a while: a state machine with deadlines, waiting queries, ordered state and coded errors. */
 import { defineStateMachine, NotYet, SortedMap } from 'quorate';
+import { Taken } from './sales.ts';
 
 export default defineStateMachine<{ seat: string; forMs: number }, { whenFree: string }, void, true>(
   { version: 1 },
@@ -7,8 +8,7 @@ export default defineStateMachine<{ seat: string; forMs: number }, { whenFree: s
     const reservedUntil = new SortedMap<string, number>();
     return {
       apply({ seat, forMs }, { leaseTimeMs }) {
-        if (reservedUntil.has(seat))
-          throw Object.assign(new Error(`${seat} is taken`), { code: 'TAKEN', details: { seat } });
+        if (reservedUntil.has(seat)) throw new Taken(`${seat} is taken`, { seat });
         reservedUntil.set(seat, leaseTimeMs + forMs);
       },
       wakeAtMs: () => Math.min(...Array.from(reservedUntil, ([, untilMs]) => untilMs)),

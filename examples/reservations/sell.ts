@@ -1,6 +1,7 @@
 /** Sells seats through a swap of algorithms and the loss of the leader. The comments show what it prints. */
 import { Cluster } from 'quorate';
 import type sales from './sales.ts';
+import { Taken } from './sales.ts';
 
 await using cluster = await Cluster.start<typeof sales>({
   algorithm: 'raft',
@@ -13,7 +14,7 @@ console.log(await cluster.propose({ seats: ['1A', '1B'], buyer: 'ada' })); // 2
 console.log(await cluster.query({ buyerOf: '1B' })); // ada
 
 await cluster.propose({ seats: ['1C', '1B'], buyer: 'alan' }).catch((error) => {
-  console.log(error.code, error.details); // ERR_COMMAND_FAILED { code: 'TAKEN', details: { seat: '1B' } }
+  console.log(error.code, Taken.from(error)?.details); // ERR_COMMAND_FAILED { seat: '1B' }
 });
 console.log(await cluster.query({ buyerOf: '1C' })); // null
 
