@@ -26,6 +26,9 @@ for (const [name, url] of Object.entries(stateMachines))
   actors[name] = await DurableActors.open(cluster, name, (await import(url)).default, { jobs, ...patient });
 const orders = await cluster.openGroup('order', { stateMachine: 'order', ...patient });
 
+let exporter;
+let provider;
+
 const calls = {
   actor: (name, id, method, ...args) => actors[name].at(id, patient)[method](...args),
   async states(name) {
@@ -33,8 +36,30 @@ const calls = {
     for await (const { id, state } of actors[name].list('', patient)) states[id] = state;
     return states;
   },
+  async trace() {
+    const sdk = await import('@opentelemetry/sdk-trace-node');
+    exporter = new sdk.InMemorySpanExporter();
+    provider = (await import(pathToFileURL(join(folder, 'tracing.js')))).startTracing(exporter);
+  },
+  placeInSpan: async (id, purchase, options) =>
+    (await import('@opentelemetry/api')).trace.getTracer('shop').startActiveSpan(`request ${id}`, (span) =>
+      actors.order
+        .at(id, { ...patient, ...options })
+        .place(purchase)
+        .finally(() => span.end()),
+    ),
+  async spans() {
+    await provider.forceFlush();
+    return exporter.getFinishedSpans().map((span) => ({
+      ...span.spanContext(),
+      name: span.name,
+      parentId: span.parentSpanContext?.spanId,
+      actor: span.attributes['quorate.actor'],
+    }));
+  },
   hasParcel: async (id) => (await kv.get(`parcels/${id}`, patient)) !== undefined,
-  work: async () => void (await Jobs.open(cluster, { work: ['default'], concurrency: 1, ...jobOptions })),
+  work: async (options = { concurrency: 1 }) =>
+    void (await Jobs.open(cluster, { work: ['default'], ...options, ...jobOptions })),
   leads: () => cluster.here.includes(orders.status().leader),
   backup: (folder) => cluster.backup(folder, patient),
 };

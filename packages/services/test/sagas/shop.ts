@@ -29,12 +29,13 @@ export class Shop {
   }
 
   /** The processes run no jobs until they get the call `work`. */
-  async start(processes: readonly ClusterOptions[]): Promise<void> {
+  async start(processes: readonly ClusterOptions[]): Promise<AppProcess[]> {
     const apps = processes.map(
       (options) => new AppProcess(this.#children, '../sagas/app.mjs', options, this.#code),
     );
     await this.#children.until('the processes serve', () => apps.every(({ isServing }) => isServing));
     this.#apps.push(...apps);
+    return apps;
   }
 
   async kill(apps = this.#apps): Promise<void> {

@@ -109,7 +109,7 @@ async function relayPage(
       [queue, moduleOf(task), ...terms],
     ] as const;
     const trace = traces?.[at];
-    return trace ? ([...order, trace] as unknown as JobOrder) : order;
+    return trace ? [...order, trace] : order;
   });
   await queues.enqueueFrom(outbox, numbers, orders, { signal, source: environmentOf(cluster) });
   await group.propose([actorCommandKind.dropRelayed, numbers.at(-1), duty.name], { signal });

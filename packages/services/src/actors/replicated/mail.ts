@@ -65,7 +65,7 @@ export class Mail {
   settler = '';
   readonly traces = new Traces();
   /** Those of the awaited jobs, which their outcomes continue. */
-  readonly #jobTraces = new Traces();
+  readonly jobTraces = new Traces();
   /** Tells this group from a removed one with the same name. */
   #origin = '';
   readonly #lastByOrigin = new Map<string, number>();
@@ -194,7 +194,7 @@ export class Mail {
   }
 
   awaitJob(job: number, awaited: AwaitedJob, trace?: string): void {
-    this.#jobTraces.set(job, trace);
+    this.jobTraces.set(job, trace);
     this.awaitedJobs.set(job, awaited && [awaited[0], awaited[1], ownCopyOf(awaited[2])]);
   }
 
@@ -210,8 +210,8 @@ export class Mail {
       messageFrom('', [`${job}`, this.name, id, kind, handler, body, null, context, 0]),
     );
     this.awaitedJobs.set(job, null);
-    this.traces.set(this.lastNumber, this.#jobTraces.get(job));
-    this.#jobTraces.delete(job);
+    this.traces.set(this.lastNumber, this.jobTraces.get(job));
+    this.jobTraces.delete(job);
     return true;
   }
 

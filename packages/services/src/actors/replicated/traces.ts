@@ -27,6 +27,11 @@ export class Traces {
     this.#byNumber?.delete(number);
   }
 
+  /** For the conversion into pages, which a new group can meet during its first calls. */
+  takeOver(source: Traces): void {
+    this.#byNumber = source.#byNumber;
+  }
+
   /** The trailing field for a page, or none if none of its rows has a trace. */
   fieldFor(rows: readonly (readonly [number: number, row: unknown])[]): [] | [RowTraces] {
     const traces = this.#byNumber && rows.map(([number]) => this.get(number) ?? null);
