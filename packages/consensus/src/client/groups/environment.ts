@@ -7,6 +7,13 @@ import type { CallOptions } from '../waiting-call.ts';
 import type { Capabilities } from './group-source.ts';
 import type { ActorSource, ServiceActors } from './service-actor.ts';
 
+/** @internal What durable actors use of a group. */
+export interface RowGroup {
+  propose(command: unknown, options?: CallOptions): Promise<unknown>;
+  query(query: unknown, options?: CallOptions): Promise<unknown>;
+  status(): { readonly leader?: string | undefined };
+}
+
 export interface Environment extends Capabilities {
   readonly leaseSlackMs: number;
   /** Undefined on a node. */
@@ -22,6 +29,8 @@ export interface Environment extends Capabilities {
   };
   /** For the metrics of a method of durable actors. */
   meterOfCalls?(definition: string, method: string): CallMeter;
+  /** @internal Set if actors without `version` are rows of PostgreSQL. It takes the place of `openGroup` for them. */
+  openRows?(name: string, options: CallOptions): Promise<RowGroup>;
   /** The URL that this process has for a key of `stateMachines`. */
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */

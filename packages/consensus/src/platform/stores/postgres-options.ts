@@ -38,6 +38,10 @@ export interface CheckedPostgresOptions extends PostgresOptions {
   readonly url: string;
   readonly schema: string;
   readonly prefix: string;
+  /** @internal Keeps each actor without `version` in a row of its own. It is recorded when the prefix is created. */
+  readonly actors?: 'rows';
+  /** @internal With rows, how many connections an instance uses for actors that are not cached. Default 10. */
+  readonly connectionsMax?: number;
 }
 
 const option = 'storage.postgres';
@@ -46,6 +50,8 @@ const option = 'storage.postgres';
 export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
   const names = ['url', 'schema', 'prefix', 'scratchDirectory', 'passwordFile', 'upgradeDelayMs'] as const;
   const given = typeof options === 'object' && !(options instanceof URL) ? options : { url: options };
+  // Rows lack some features of actors, so no error offers their options.
+  const isWithRows = (given as { readonly actors?: unknown } | null)?.actors === 'rows';
   const {
     url,
     schema = 'quorate',
@@ -53,7 +59,9 @@ export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
     scratchDirectory,
     passwordFile,
     upgradeDelayMs,
-  } = fieldsOf(option, given, names);
+    actors,
+    connectionsMax,
+  } = fieldsOf(option, given, isWithRows ? [...names, 'actors', 'connectionsMax'] : names);
   if (typeof url !== 'string' || endpointOf(url) === '') {
     const allowed =
       'a string such as postgres://USER@HOST/DATABASE, with special characters in the password percent-encoded';
@@ -69,6 +77,10 @@ export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
     ...(passwordFile !== undefined && { passwordFile: checkFile(`${option}.passwordFile`, passwordFile) }),
     ...(upgradeDelayMs !== undefined && {
       upgradeDelayMs: checkInteger(`${option}.upgradeDelayMs`, upgradeDelayMs, 0),
+    }),
+    ...(actors === 'rows' && { actors }),
+    ...(connectionsMax !== undefined && {
+      connectionsMax: checkInteger(`${option}.connectionsMax`, connectionsMax, 2),
     }),
   };
 }

@@ -36,6 +36,10 @@ export function checkStoreOptions(options: {
   throw new CodedError('ERR_OPTION_INVALID', line, { option: 'storage' });
 }
 
+export function hasRows(options: StoreOptions): boolean {
+  return 'postgres' in options && options.postgres.actors === 'rows';
+}
+
 export function placeOf(options: StoreOptions): StorePlace {
   const [engine, { prefix, scratchDirectory, upgradeDelayMs }, endpoints] =
     'etcd' in options

@@ -1,5 +1,6 @@
 /** What the shared log needs from an external store: a small part of etcd's API. `etcd/` and `postgres/` implement it. */
 import type { CodedError } from '@quorate/core';
+import type { Connection } from './postgres/connection.ts';
 
 /** etcd's default limit on the operations of one transaction, and separately on its guards. */
 export const operationsMax = 128;
@@ -52,6 +53,14 @@ export interface StoreUse {
     readonly seen: SharedArrayBuffer;
     warn(message: string): void;
   };
+  /** @internal Set if the instance also keeps actors in rows. A loss of either theirs or the log's stops both. */
+  readonly rows?:
+    | {
+        /** Whether that server has all commits that the rows have seen. */
+        isContinuedBy(server: Pick<Connection, 'send'>): Promise<boolean>;
+        end(reason: CodedError): void;
+      }
+    | undefined;
 }
 
 export interface Outcome {

@@ -8,7 +8,12 @@ export interface EngineArgument
   readonly storage: StoreOptions;
   readonly place: StorePlace;
   /** What the earlier threads of this instance have seen of the store: see `lasting-value.ts`. */
-  readonly seen: { readonly record: SharedArrayBuffer; readonly commit: SharedArrayBuffer };
+  readonly seen: {
+    readonly record: SharedArrayBuffer;
+    readonly commit: SharedArrayBuffer;
+    /** Set exactly if actors are rows. */
+    readonly rows?: SharedArrayBuffer | undefined;
+  };
   /** Undefined at the first start. */
   readonly clusterId: string | undefined;
   readonly acceptReplayedState: boolean;

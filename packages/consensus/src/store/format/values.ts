@@ -23,6 +23,8 @@ import { requestBytesMax, type Stored } from '../../platform/stores/store.ts';
 import type { Entry, LogIndex, Proposal, Reign } from '../../protocols/protocol.ts';
 
 export const engineFormat = 1;
+/** That of a prefix whose actors are rows. Releases up to 0.5.0 refuse it, and would otherwise serve empty actors. */
+export const rowsFormat = 2;
 /** The size of a snapshot's chunks, except the last. */
 export const chunkBytes = 512 * 1024;
 /** The claim of a snapshot that a restore writes. Any other claim is a revision of the store, and therefore higher. */
@@ -140,7 +142,7 @@ export function encodeJson(
 /** @throws CodedError ERR_FOREIGN_DATA, also for a format of a later release; so do the other decoders */
 export function decodeIdentity(stored: Stored): Identity {
   const { format } = decodeJson(stored, fields({ format: integer() }));
-  if (format === engineFormat) return decodeJson(stored, identitySchema);
+  if (format === engineFormat || format === rowsFormat) return decodeJson(stored, identitySchema);
   const line = `${stored.key} has format ${format}, and this release of Quorate reads format ${engineFormat}`;
   throw new CodedError('ERR_FOREIGN_DATA', line, { key: stored.key, found: format, expected: engineFormat });
 }

@@ -15,6 +15,7 @@ import {
   foundingEpoch,
   type Gate,
   type Identity,
+  rowsFormat,
 } from '../format/values.ts';
 
 export interface Prefix {
@@ -28,18 +29,22 @@ export interface Prefix {
 
 /**
  * @param founding the identity to write if there is none
+ * @param rows set if a new prefix keeps its actors in rows, whose tables have to exist first
  * @throws CodedError ERR_NOT_FOUND if there is none and no `founding`; ERR_FOREIGN_DATA; the errors of the store
  */
 export async function openPrefix(
   store: StoreRequests,
   keys: Keys,
   founding?: Pick<Identity, 'id' | 'countFrom' | 'state'>,
+  rows?: { found(id: string): Promise<void> },
 ): Promise<Prefix> {
   const get = { get: keys.id };
   let { found, clusterId, breaks = [] } = await store.transact([], [get]);
   if (found.size === 0 && founding !== undefined) {
     await requireEmpty(store, keys);
-    const value = encodeJson({ format: engineFormat, etcdCluster: clusterId, ...founding });
+    await rows?.found(founding.id);
+    const format = rows === undefined ? engineFormat : rowsFormat;
+    const value = encodeJson({ format, etcdCluster: clusterId, ...founding });
     ({ found } = await store.transact([{ key: keys.id, revision: 0 }], [{ put: keys.id, value }, get]));
   }
   const stored = found.get(keys.id);
@@ -94,6 +99,16 @@ export async function openGroup(
   if (!found.has(keys.snapshot)) state.requireSchema();
   state.countFrom(identity.countFrom);
   return { state, firstVersion };
+}
+
+/** An instance that looks for the actors in the wrong place would find them empty. */
+export function requireSameHome(keys: Keys, { identity }: Prefix, hasRows: boolean): void {
+  if (hasRows === (identity.format === rowsFormat)) return;
+  const cure = hasRows
+    ? 'the log: omit storage.postgres.actors'
+    : "rows: set storage.postgres.actors to 'rows'";
+  const line = `the data under ${keys.root} keeps its actors in ${cure}, or use another prefix`;
+  throw new CodedError('ERR_FOREIGN_DATA', line, { key: keys.id });
 }
 
 export function groupRemoved(): CodedError {

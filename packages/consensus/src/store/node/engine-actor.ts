@@ -23,13 +23,26 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const machines = new NodeMachines(argument, loader, handlers);
   const machine = stateMachine === undefined ? undefined : await machines.loadUrl(stateMachine, { withinMs });
   const instance = { seen: seen.commit, warn: (message: string) => context.log.warn(message) };
+  const nonce = (): string => platform.randomBytes(12).toString('base64url');
+  const rows =
+    'postgres' in storage && seen.rows !== undefined
+      ? await (await import('../rows/node-rows.ts')).NodeRows.create({
+          options: storage.postgres,
+          clock: context.clock,
+          writer: nonce(),
+          instance: { ...instance, seen: seen.rows },
+          machines,
+          isTool: argument.isTool,
+        })
+      : undefined;
   const node = new EngineNode(context, {
     ...argument,
     ...argument.place,
-    store: await platform.openStore(storage, { access: 'create', instance }),
+    store: await platform.openStore(storage, { access: 'create', instance, rows: rows?.link }),
+    rows,
     seenRecord: seen.record,
     name: `${platform.hostname()}/${platform.pid}`,
-    nonce: () => platform.randomBytes(12).toString('base64url'),
+    nonce,
     machine,
     gauge: platform.memoryGauge(),
     loadMachine: (key) => machines.load(key),

@@ -31,7 +31,7 @@ export class EngineGroups {
   /** The groups in the catalog, by number. */
   readonly #named = new Map<number, GroupSlot>();
   /** The count of changes begins again when group 0 is loaded again. */
-  #seen: { readonly catalog: object; readonly changes: number } | undefined;
+  #seen: { readonly catalog: ReplicatedState['catalog']; readonly changes: number } | undefined;
   /** The groups below this number have been seen in the catalog, or were found to be removed. */
   #nextNumber = groupsMax;
 
@@ -53,6 +53,11 @@ export class EngineGroups {
 
   get slots(): readonly GroupSlot[] {
     return [this.first, ...this.#named.values()];
+  }
+
+  /** By the latest catalog, also while group 0 is being loaded again. */
+  has(name: string): boolean {
+    return [...(this.#seen?.catalog.entries() ?? [])].some((entry) => entry.name === name);
   }
 
   #follow(catalog: ReplicatedState['catalog']): void {

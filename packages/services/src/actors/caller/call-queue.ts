@@ -1,5 +1,5 @@
 /** The calls of one actor wait here in their order, and only as many are proposed as are likely to run. */
-import type { CallOptions, Group } from '@quorate/consensus';
+import type { CallOptions } from '@quorate/consensus';
 import { type CallMeter, defaultSessionLimitsOfClient, owned } from '@quorate/consensus/internal';
 import { type Clock, CodedError, onAbort, type Timer } from '@quorate/core';
 import { abortedBy, pause } from '@quorate/core/internal';
@@ -75,7 +75,7 @@ export class ActorCall extends Outcome<unknown> {
   }
 }
 
-type CalledGroup = ActorGroup & Pick<Group, 'status'>;
+export type CalledGroup = ActorGroup & { status(): { readonly leader?: string | undefined } };
 
 /** The queues of one `DurableActors`. Only actors with unfinished calls have one. */
 export class CallQueues {

@@ -3,7 +3,8 @@ import { type Clock, CodedError, hasCode, invariant } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
 import { keysOf } from '../../../platform/stores/keys.ts';
 import type { Guard, Store } from '../../../platform/stores/store.ts';
-import { decodeIdentity, encodeJson, type Identity } from '../../../store/format/values.ts';
+import { notOnRows } from '../../../store/format/actor-rows.ts';
+import { decodeIdentity, encodeJson, type Identity, rowsFormat } from '../../../store/format/values.ts';
 import type { ReplayedGroup } from '../../../store/move/replay-groups.ts';
 import { retrying } from '../../../store/move/retrying.ts';
 import { BackupFolder } from '../../maintenance/backup/backup-folder.ts';
@@ -127,6 +128,7 @@ export class StoreCopy {
     if (stored === undefined)
       throw new CodedError('ERR_NOT_FOUND', `the store has no data under ${root}`, { prefix });
     const identity = decodeIdentity(stored);
+    if (identity.format === rowsFormat) throw notOnRows('a backup, other than by the tools of PostgreSQL,');
     this.#clusterId ??= identity.id;
     if (identity.state !== 'restoring' && identity.id === this.#clusterId)
       return { revision, identity, id: { key, revision: stored.revision } };

@@ -6,7 +6,7 @@ import { nodeActorName } from '../../../format/names.ts';
 import { localNodeName, notOnEtcd, operatedByEtcd } from '../../../format/on-etcd.ts';
 import { platformOf } from '../../../platform/platform.ts';
 import { lastingMemory } from '../../../platform/stores/lasting-value.ts';
-import { placeOf, type StoreOptions } from '../../../platform/stores/store-options.ts';
+import { hasRows, placeOf, type StoreOptions } from '../../../platform/stores/store-options.ts';
 import {
   type EngineArgument,
   type EngineMessage,
@@ -23,7 +23,11 @@ import { askNode } from '../local/ask-node.ts';
 import type { NodeRestarts } from '../local/node-restarts.ts';
 import { type StartedThreads, startThreads, ThreadHost, type ThreadHostParts } from '../local/thread-host.ts';
 import { InstanceNode } from './instance-node.ts';
+import type { RowClient } from './row-client.ts';
 import { backUpStore } from './store-backup.ts';
+
+/** Room for the latest commits of more than 10,000 instances. Only the part in use takes memory. */
+const seenRowsBytes = 2 ** 20;
 
 let isTool = false;
 
@@ -34,7 +38,9 @@ export function runAsTool(): void {
 
 export class StoreHost extends ThreadHost implements Host {
   readonly #storage: StoreOptions;
-  readonly #seen = { record: lastingMemory(), commit: lastingMemory() };
+  readonly #seen: EngineArgument['seen'];
+  /** @internal Set during the start, if actors are rows. */
+  rows: RowClient | undefined;
   readonly nodes: InstanceNode;
   protected readonly restarts: NodeRestarts;
   /** Known once the first start has succeeded. */
@@ -50,6 +56,8 @@ export class StoreHost extends ThreadHost implements Host {
     super(threads, parts, new ServiceMemories(undefined));
     const { system } = this;
     this.#storage = storage;
+    const rows = hasRows(storage) ? lastingMemory(seenRowsBytes) : undefined;
+    this.#seen = { record: lastingMemory(), commit: lastingMemory(), rows };
     this.nodes = new InstanceNode({ system, runtime: system.local, spawn: () => this.#spawnNode() });
     this.restarts = this.newRestarts({ lifecycle: this.nodes });
   }
@@ -141,6 +149,8 @@ export class StoreHost extends ThreadHost implements Host {
   async #open(): Promise<string> {
     const { stateMachine, startTimeoutMs } = this.parts.options;
     await this.nodes.open();
+    if (hasRows(this.#storage))
+      this.rows = new (await import('./row-client.ts')).RowClient(this.parts.app, this.nodes, startTimeoutMs);
     if (stateMachine !== undefined) await this.parts.app.modules.load(stateMachine.href, this.stopped.signal);
     void this.parts.app.modules.loadOwn(this.stopped.signal);
     const node = this.system.local.ref<EngineMessage, string>(`${localNodeName}/${nodeActorName}`);

@@ -7,7 +7,8 @@ import { requireKnownLevel } from '../../../format/level.ts';
 import { engines, notOnEtcd } from '../../../format/on-etcd.ts';
 import { platformOf } from '../../../platform/platform.ts';
 import type { Store } from '../../../platform/stores/store.ts';
-import { checkStoreOptions, placeOf } from '../../../platform/stores/store-options.ts';
+import { checkStoreOptions, hasRows, placeOf } from '../../../platform/stores/store-options.ts';
+import { notOnRows } from '../../../store/format/actor-rows.ts';
 import { fillPrefix } from '../../../store/move/fill-prefix.ts';
 import { type Content, checkedChunks, pathOf, verifyContent } from '../../app/content.ts';
 import { countFromOf } from '../../maintenance/backup/count-from.ts';
@@ -33,6 +34,7 @@ export async function restorePrefix(folder: string, options: StoreRestoreOptions
   const source = checkPath('folder', folder);
   timeoutMsOf(options, [...engines, 'countFrom', 'signal', 'onProgress']);
   const storage = checkStoreOptions(options);
+  if (hasRows(storage)) throw notOnRows('a restore, other than by the tools of PostgreSQL,');
   const { clock, fileSystem, openStore, randomUuid } = platformOf(options);
   const store = await openStore(storage, { access: 'create' });
   const transact: Store['transact'] = (guards, operations) => {

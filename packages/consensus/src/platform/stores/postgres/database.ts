@@ -117,7 +117,7 @@ export class Database {
   }
 
   async #send(connection: Connection, { writes, reads, since, presenceKey }: Exchange) {
-    const { options, access, instance } = this.#parts;
+    const { options, access, instance, rows } = this.#parts;
     const seen = this.#seen.get();
     const values = [
       options.prefix,
@@ -138,6 +138,7 @@ export class Database {
           ]));
       const [facts, written, reading] = row.map((json) => json && JSON.parse(json));
       if (facts === null) return { written: written ?? [], reading: this.#note(reading) };
+      if (rows !== undefined) facts.hasSeen &&= await rows.isContinuedBy(connection);
       const verdict = judge(facts, { seen, presenceKey, isInstance: instance !== undefined });
       if (verdict === 'stop') throw this.#stopAtBreak();
       if (verdict === 'wait')
@@ -159,6 +160,7 @@ export class Database {
 
   #stopAtBreak(): CodedError {
     this.#end ??= breakError(this.endpoint);
+    this.#parts.rows?.end(this.#end);
     return this.#end;
   }
 

@@ -5,17 +5,29 @@ import { onTestFinished } from 'vitest';
 
 type Target = { readonly port: number } | undefined;
 
-export interface Address {
+export interface Address extends Disposable {
   readonly port: number;
   /** Ends all connections, and leads new ones to `target`. Without one they are refused. */
   leadTo(target: Target): void;
+  /** As `leadTo`, but the open connections stay where they are. */
+  leadNewTo(target: Target): void;
+  /** Ends the next connection that sends this text, once the server has answered it. */
+  loseAnswerTo(text: string): void;
   /** Holds back the server's answers once so many bytes have passed. It then resolves with the function that ends that. */
   holdAfter(bytes: number): Promise<() => void>;
 }
 
 /** It is closed after the test. */
 export async function addressOf(first: Target): Promise<Address> {
+  const address = await openAddress(first);
+  onTestFinished(() => address[Symbol.dispose]());
+  return address;
+}
+
+/** @param delayMs is added to all that the server sends */
+export async function openAddress(first: Target, delayMs = 0): Promise<Address> {
   let target = first;
+  let fatalText: string | undefined;
   const sockets = new Set<Socket>();
   let onAnswer = (_near: Socket, _bytes: number): void => undefined;
   const server = createServer({ noDelay: true }, (near) => {
@@ -26,10 +38,20 @@ export async function addressOf(first: Target): Promise<Address> {
       [far, near],
     ] as const) {
       sockets.add(from);
-      from.on('error', () => undefined).on('data', (chunk) => to.write(chunk));
+      from.on('error', () => undefined);
       from.on('close', () => sockets.delete(from) && to.end());
     }
-    far.on('data', (chunk) => onAnswer(near, chunk.length));
+    near.on('data', (chunk) => {
+      far.write(chunk);
+      if (fatalText === undefined || !chunk.includes(fatalText)) return;
+      fatalText = undefined;
+      far.prependListener('data', () => near.destroy());
+    });
+    far.on('data', (chunk) => {
+      if (delayMs === 0) near.write(chunk);
+      else setTimeout(() => near.write(chunk), delayMs);
+      onAnswer(near, chunk.length);
+    });
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const leadTo = (next: Target): void => {
@@ -47,9 +69,19 @@ export async function addressOf(first: Target): Promise<Address> {
         resolve(() => near.uncork());
       };
     });
-  onTestFinished(() => {
-    leadTo(undefined);
-    server.close();
-  });
-  return { port: (server.address() as AddressInfo).port, leadTo, holdAfter };
+  return {
+    port: (server.address() as AddressInfo).port,
+    leadTo,
+    holdAfter,
+    leadNewTo(next) {
+      target = next;
+    },
+    loseAnswerTo(text) {
+      fatalText = text;
+    },
+    [Symbol.dispose]() {
+      leadTo(undefined);
+      server.close();
+    },
+  };
 }

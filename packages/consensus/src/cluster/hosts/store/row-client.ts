@@ -1,0 +1,120 @@
+/** The app's side of actors in rows. It passes each call to the node, which keeps its deadline and knows its outcome. */
+import {
+  type ActorRef,
+  CodedError,
+  checkName,
+  encodeWithin,
+  hasCode,
+  messageOf,
+  optionInvalid,
+} from '@quorate/core';
+import { abortedBy, pause, typedLimits } from '@quorate/core/internal';
+import type { RowGroup } from '../../../client/groups/environment.ts';
+import {
+  type CallOptions,
+  fail,
+  settleFirst,
+  unanswered,
+  type WaitingCall,
+  waitFor,
+} from '../../../client/waiting-call.ts';
+import { nodeActorName } from '../../../format/names.ts';
+import { etcdCommandBytesMax, localNodeName } from '../../../format/on-etcd.ts';
+import type { RowAnswer, RowMessage } from '../../../store/format/actor-rows.ts';
+import type { App } from '../../app/app.ts';
+import type { InstanceNode } from './instance-node.ts';
+
+/** How long after a deadline the node's own error is awaited, which can tell that a call has had no effect. */
+const graceMs = 250;
+const askMsMax = 2 ** 31 - 1;
+const lookAgainMs = 20;
+const queryOptionNames = ['timeoutMs', 'signal', 'wait', 'consistency'];
+const tooLarge = (): CodedError =>
+  optionInvalid('call', 'too large', `at most ${etcdCommandBytesMax} bytes encoded`);
+
+export class RowClient {
+  readonly #app: App;
+  readonly #node: InstanceNode;
+  readonly #actor: ActorRef<RowMessage, RowAnswer>;
+  readonly #openWithinMs: number;
+  readonly #namesOfLog = new Set<string>();
+
+  constructor(app: App, node: InstanceNode, openWithinMs: number) {
+    this.#app = app;
+    this.#node = node;
+    this.#actor = app.runtime.ref(`${localNodeName}/${nodeActorName}`);
+    this.#openWithinMs = openWithinMs;
+  }
+
+  /** See `Environment.openRows`. */
+  async open(name: string, options: CallOptions): Promise<RowGroup> {
+    const { modules } = this.#app;
+    checkName('name', name);
+    const machine = modules.resolve(name);
+    if (machine === undefined)
+      throw optionInvalid('name', name, `a key of the option stateMachines (${modules.keys().join(', ')})`);
+    machine.supply();
+    await this.#call('open', name, null, { timeoutMs: this.#openWithinMs, ...options });
+    return {
+      propose: (command, limits = {}) => this.#call('propose', name, command, limits),
+      query: (query, limits = {}) => this.#call('query', name, query, limits),
+      status: () => ({ leader: this.#node.outageOf() === undefined ? localNodeName : undefined }),
+    };
+  }
+
+  /** @throws CodedError if the name or the state machine is that of actors in rows */
+  async requireOfLog(
+    name: string,
+    options: (CallOptions & { readonly stateMachine?: unknown }) | undefined,
+  ): Promise<void> {
+    if (this.#namesOfLog.has(name)) return;
+    checkName('name', name);
+    const { stateMachine, timeoutMs = this.#openWithinMs, signal } = options ?? {};
+    await this.#call('claim', name, typeof stateMachine === 'string' ? stateMachine : null, {
+      timeoutMs,
+      ...(signal && { signal }),
+    });
+    if (stateMachine !== undefined) this.#namesOfLog.add(name);
+  }
+
+  #call(action: RowMessage['action'], name: string, input: unknown, options: CallOptions): Promise<unknown> {
+    const send = (call: WaitingCall): void =>
+      void this.#send(action, name, call).catch((error: unknown) => fail(call, error));
+    return waitFor(
+      input,
+      options,
+      this.#app.clock.nowMs(),
+      send,
+      action === 'query' ? queryOptionNames : undefined,
+    );
+  }
+
+  async #send(action: RowMessage['action'], name: string, call: WaitingCall): Promise<void> {
+    const { clock, stopped } = this.#app;
+    const { signal, deadlineMs } = call;
+    const input = encodeWithin(typedLimits, call.input);
+    if (input.length > etcdCommandBytesMax) throw tooLarge();
+    for (; ; await pause(clock, lookAgainMs, signal)) {
+      stopped.throwIfAborted();
+      if (signal?.aborted === true) throw abortedBy(signal);
+      const timeoutMs = deadlineMs - clock.nowMs();
+      if (timeoutMs <= 0)
+        throw this.#unanswered('ERR_NO_QUORUM', 'no answer in time; the call had no effect');
+      if (!this.#node.isOpen()) continue;
+      let answer: RowAnswer;
+      try {
+        const limits = { timeoutMs: Math.min(timeoutMs + graceMs, askMsMax), ...(signal && { signal }) };
+        answer = await this.#actor.ask({ type: 'rows', action, name, input, timeoutMs }, limits);
+      } catch (error) {
+        if (action !== 'propose' || hasCode(error, 'ERR_ABORTED')) continue;
+        throw this.#unanswered('ERR_OUTCOME_UNKNOWN', `${messageOf(error)}; the call may still take effect`);
+      }
+      if (!(answer instanceof Uint8Array)) throw new CodedError(answer.code, answer.message, answer.details);
+      return void settleFirst([call], answer, { tooLarge, areQueries: action !== 'propose' });
+    }
+  }
+
+  #unanswered(code: CodedError['code'], line: string): CodedError {
+    return unanswered(code, line, this.#app.clients.of(0).outages());
+  }
+}

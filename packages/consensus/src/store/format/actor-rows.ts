@@ -1,0 +1,179 @@
+/**
+ * What the node of an instance and the durable actors know of each other if those are rows of PostgreSQL. `store/rows/`
+ * keeps the rows, and the services run the handlers. Neither part is loaded unless the prefix has rows.
+ */
+import { type Clock, CodedError } from '@quorate/core';
+import type { WallStamp } from '../../format/payload.ts';
+import type { HandlerThreads } from '../../platform/handlers/handler-pool.ts';
+
+/** The property under which a definition without `version` has its `RowSupport`. */
+export const rowSupportKey: unique symbol = Symbol.for('quorate.row-support');
+
+/** A string with one character for each byte. */
+type Bytes = string;
+
+/** An actor as its table holds it. */
+export interface ActorRow {
+  /** It changes with every write, and is never 0. */
+  readonly version: number;
+  readonly tag: number;
+  /** It changes with the state. */
+  readonly revision: number;
+  readonly migrations: number;
+  readonly timers: Bytes;
+  readonly state: Bytes;
+}
+
+export type RowDefault = readonly [migrations: number, field: Bytes, value: Bytes | null];
+
+/** What a round or a read needs. */
+export interface RowRequest {
+  readonly kind: number;
+  /** Actors, and the answers to their idempotency keys. */
+  readonly wanted: readonly { readonly id: Bytes; readonly key?: Bytes }[];
+  /** That of the defaults which the caller has. */
+  readonly defaultsVersion: string;
+}
+
+/** The answer to a `RowRequest`, from one snapshot. */
+export interface RowReading {
+  /** For as many of the wanted ones as the bounds of a statement allow, and at least two. Null if there is no such row. */
+  readonly items: readonly (ActorRow | Bytes | null)[];
+  readonly defaultsVersion: string;
+  /** Undefined if they are unchanged. */
+  readonly defaults: readonly RowDefault[] | undefined;
+  /** For each contested actor, whether it is this instance's turn. */
+  readonly turns: ReadonlyMap<Bytes, boolean>;
+}
+
+export interface RowChange extends Pick<ActorRow, 'tag' | 'migrations'> {
+  readonly id: Bytes;
+  /** The change counts only if the row still has this version; with 0, if there is no row. */
+  readonly base: number;
+  /** These two are undefined if they are unchanged. */
+  readonly timers: Bytes | undefined;
+  readonly state: Bytes | undefined;
+  readonly isRemoved: boolean;
+}
+
+/** Each key and wake needs a change of its actor, and counts only with it. */
+export interface RowBatch {
+  readonly kind: number;
+  /** 0 if the clocks have never agreed. */
+  readonly agreedMs: number;
+  readonly turnMs: number;
+  readonly defaults: RowDefault[];
+  readonly changes: RowChange[];
+  /** One that exists voids its change. A negative expiry is a lifetime, which counts from the next sweep. */
+  readonly keys: {
+    readonly id: Bytes;
+    readonly key: Bytes;
+    readonly expires: number;
+    readonly answer: Bytes;
+  }[];
+  /** Null deletes the wake. */
+  readonly wakes: { readonly id: Bytes; readonly due: number | null }[];
+  /** The actors at which this instance passes its turn on, and those at which it wants or keeps one. */
+  readonly passed: Bytes[];
+  readonly held: Bytes[];
+}
+
+/** Without a cursor, its part is skipped. */
+export interface RowPoll {
+  readonly kind: number;
+  readonly wakesFromMs: number | null;
+  readonly keysFromMs: number | null;
+  /** Whether other instances should get the wakes that this one has claimed in vain. */
+  readonly yields: boolean;
+}
+
+/** The answer to a `RowPoll`, with the cursors for the next. */
+export interface RowPollResult {
+  /** The claimed ones. `nextMs` is set if more are due within a second. */
+  readonly wakes: {
+    readonly ids: readonly Bytes[];
+    readonly fromMs: number;
+    readonly nextMs: number | null;
+  } | null;
+  readonly keys: { readonly fromMs: number; readonly hasMore: boolean } | null;
+}
+
+/**
+ * The tables of one prefix. A method waits through outages, and rejects with a `CodedError` only if a repetition would not
+ * help. It then has had no effect, unless the code is `ERR_OUTCOME_UNKNOWN` or `ERR_STATE_DIVERGED`.
+ */
+export interface ActorRows {
+  /** The agreed times of the latest commits, which include those of all rows that were read. */
+  readonly committedTimes: readonly number[];
+  /** It is linearizable, and knows of no turns. */
+  read(request: RowRequest): Promise<RowReading>;
+  /** Also queues at contested actors. What it returns may be shown to a caller only after a later `commit`. */
+  load(request: RowRequest, turnMs: number): Promise<RowReading>;
+  /** The first actors in `[from, until)`. It is linearizable. */
+  list(kind: number, from: Bytes, until: Bytes): Promise<readonly (readonly [id: Bytes, row: ActorRow])[]>;
+  /** It takes effect once. @returns the actors whose changes have not counted */
+  commit(batch: RowBatch): Promise<readonly Bytes[]>;
+  /** Answers for the first of the kinds. @param nowMs an agreed time */
+  poll(nowMs: number, kinds: readonly RowPoll[]): Promise<readonly RowPollResult[]>;
+}
+
+/** What the node provides. */
+export interface RowHost {
+  readonly rows: ActorRows;
+  readonly clock: Clock;
+  /** Aborts at a break, and when the node stops. */
+  readonly ended: AbortSignal;
+  /** The time by the clocks of the instances. */
+  stamp(): WallStamp;
+  /** Why statements are late at the moment, for the errors of calls. */
+  outage(): string | undefined;
+  warn(message: string): void;
+}
+
+/** The actors of one definition. Both methods reject with a `CodedError` at the deadline. */
+export interface RowKind {
+  /** @returns a function that returns the result, or throws what a state machine would */
+  propose(command: unknown, bytes: number, deadlineMs: number): Promise<() => unknown>;
+  query(query: unknown, deadlineMs: number): Promise<unknown>;
+  /** For the health. It continues a sentence about the node. */
+  readonly problem: string | undefined;
+}
+
+export interface RowDefinition {
+  readonly name: string;
+  readonly code: RowSupport['code'];
+  readonly threads: HandlerThreads;
+  /** Resolves with the number of the kind. */
+  register(): Promise<number>;
+}
+
+/** There is one for each node. */
+export interface RowHome {
+  /** From then on, the timers of these actors run. */
+  open(definition: RowDefinition): Promise<RowKind>;
+}
+
+/** How the node reaches the code of the services that runs rows. */
+export interface RowSupport {
+  /** Only the home reads it. */
+  readonly code: unknown;
+  startHome(host: RowHost): Promise<RowHome>;
+}
+
+/** From the app's thread to the node. `claim` asks whether a group of the log may have the name and the key in `input`. */
+export interface RowMessage {
+  readonly type: 'rows';
+  readonly action: 'open' | 'propose' | 'query' | 'claim';
+  readonly name: string;
+  readonly input: Uint8Array;
+  readonly timeoutMs: number;
+}
+
+/** The encoded `Outcomes` of one call. An error is data, so that it cannot be taken for one of the `ask` itself. */
+export type RowAnswer = Uint8Array | Pick<CodedError, 'code' | 'message' | 'details'>;
+
+/** The error for a feature that only the log has. */
+export function notOnRows(feature: string): CodedError {
+  const line = `${feature} cannot be used while actors are kept in rows; use a prefix without storage.postgres.actors`;
+  return new CodedError('ERR_OPTION_INVALID', line, { option: 'storage.postgres.actors' });
+}

@@ -1,0 +1,248 @@
+/** The connection of the rows. It sends one statement at a time, repeats it until it has an answer, and passes over no loss. */
+import { CodedError } from '@quorate/core';
+import { retry, Turns } from '@quorate/core/internal';
+import { Connection, type ConnectionParts } from '../../platform/stores/postgres/connection.ts';
+import { eraOf, judge } from '../../platform/stores/postgres/continuity.ts';
+import { breakError } from '../../platform/stores/postgres/database.ts';
+import { failureOf, postgresError } from '../../platform/stores/postgres/postgres-failure.ts';
+import { RenewedConnection } from '../../platform/stores/postgres/renewed-connection.ts';
+import { statementsFor } from '../../platform/stores/postgres/schema.ts';
+import { endpointOf } from '../../platform/stores/postgres-options.ts';
+import type { Prefix } from '../log/open-prefix.ts';
+import { type Routine, type RowStatements, rowStatementsFor } from './sql/statements.ts';
+import { type ColdPages, Warmers } from './warmers.ts';
+import { type Check, type Count, notWhole, type Pass, Witness } from './witness.ts';
+
+export interface LinkParts extends ConnectionParts {
+  /** Differs for each thread that has ever run. */
+  readonly writer: string;
+  readonly instance: { readonly seen: SharedArrayBuffer; warn(message: string): void };
+}
+
+export interface Statement {
+  readonly routine: Routine;
+  readonly request: object;
+  readonly bytes?: Uint8Array;
+  /** What further connections should read if the answer is late. */
+  readonly pages?: ColdPages;
+}
+
+/** Holds until the connection fails or is replaced. */
+interface Admission {
+  readonly connection: Connection;
+  readonly caller: {
+    readonly prefix: string;
+    readonly cluster: string;
+    readonly home: Check['home'];
+    readonly pass: Pass;
+  };
+  /** When the latest transaction was sent that the server and its synchronous standby have confirmed. */
+  confirmedAtMs: number | undefined;
+}
+
+/** It is shorter than the 3 s for which a new primary serves nothing. */
+const leaseMs = 2_500;
+/** It is shorter than the week for which the answer to a commit is kept. */
+const repeatMsMax = 86_400_000;
+/** After this time a statement is mentioned in the errors of calls whose deadline passes. */
+const slowMs = 200;
+/** A full disk, invalid or damaged data, and exceeded limits. The same statement would fail again. */
+const lastingStates = /^(53100|(22|23|54)\w{3}|XX00[12])$/;
+/** An operator cancels a statement once, but `statement_timeout` does so every time. */
+const [cancelledState, cancelsMax] = ['57014', 3];
+const noBytes = Buffer.alloc(0);
+
+export class Link {
+  readonly #parts: LinkParts;
+  readonly #endpoint: string;
+  readonly #statements: RowStatements;
+  readonly #connection: RenewedConnection;
+  readonly #witness: Witness;
+  readonly #warmers: Warmers;
+  readonly #inOrder = new Turns(1);
+  readonly #ending = new AbortController();
+  #admission: Admission | undefined;
+  #commits = 0;
+  #failure: CodedError | undefined;
+  #busySinceMs = Number.POSITIVE_INFINITY;
+
+  constructor(parts: LinkParts) {
+    const { url, schema, prefix } = parts.options;
+    this.#parts = parts;
+    this.#endpoint = endpointOf(url);
+    this.#statements = rowStatementsFor(schema);
+    this.#connection = new RenewedConnection(parts);
+    this.#witness = new Witness(this.#statements.check, prefix, parts.instance.seen);
+    this.#warmers = new Warmers(parts, this.#statements.warm);
+  }
+
+  /** Its reason is the error of all later statements. */
+  get ended(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  get counts(): readonly Count[] {
+    return this.#witness.counts;
+  }
+
+  /** Why no statement succeeds, as the rest of a sentence that begins with the node's name. */
+  get outage(): string | undefined {
+    const error: CodedError | undefined = this.ended.reason ?? this.#failure;
+    return error && `cannot use the actors in PostgreSQL (${error.code}: ${error.message})`;
+  }
+
+  /** Like {@link outage}, for a statement that has not failed yet. */
+  get delay(): string | undefined {
+    const isSlow = this.#parts.clock.nowMs() - this.#busySinceMs >= slowMs;
+    return isSlow ? `is waiting for PostgreSQL at ${this.#endpoint}` : undefined;
+  }
+
+  /** Only a new prefix creates the tables. For any other, that would turn missing actors into empty ones. */
+  async found(cluster: string): Promise<void> {
+    let connection: Connection | undefined;
+    try {
+      connection = new Connection(this.#parts);
+      await connection.send(this.#statements.install);
+      await connection.send(this.#statements.found, [cluster]);
+    } catch (error) {
+      throw failureOf(this.#endpoint, error);
+    } finally {
+      connection?.close();
+    }
+  }
+
+  /** The log has met another server, so this connection may lead to a deposed one, and must learn nothing more from it. */
+  isContinuedBy(connection: Pick<Connection, 'send'>): Promise<boolean> {
+    this.#disconnect();
+    return this.#witness.isContinuedBy(connection);
+  }
+
+  /** @throws CodedError the errors of `ActorRows` */
+  send<Result>(prefix: Prefix, statement: Statement): Promise<Result> {
+    return this.#inOrder.run(async () => {
+      this.#busySinceMs = this.#parts.clock.nowMs();
+      if (statement.routine === 'commit') this.#commits += 1;
+      try {
+        return (await this.#repeat(prefix, statement)) as Result;
+      } finally {
+        this.#busySinceMs = Number.POSITIVE_INFINITY;
+      }
+    });
+  }
+
+  end(reason: CodedError): void {
+    this.#ending.abort(reason);
+    this.#disconnect();
+  }
+
+  async #repeat(prefix: Prefix, statement: Statement): Promise<unknown> {
+    const { clock } = this.#parts;
+    let [mayHaveRun, attempts, cancels] = [false, 0, 0];
+    const isOverdue = (): boolean => clock.nowMs() - this.#busySinceMs > repeatMsMax;
+    const attempt = async (): Promise<unknown> => {
+      this.ended.throwIfAborted();
+      attempts += 1;
+      const admission = await this.#admit(prefix, statement.routine);
+      if (isOverdue()) throw new Error('no answer for a day');
+      mayHaveRun = true;
+      const result = await this.#exchange(admission, statement);
+      this.#failure = undefined;
+      return result;
+    };
+    const isTemporary = (error: unknown): boolean => {
+      const { code = '' } = error as { readonly code?: string };
+      if (this.ended.aborted || lastingStates.test(code)) return false;
+      this.#failure = failureOf(this.#endpoint, error);
+      this.#disconnect();
+      return !isOverdue() && (code !== cancelledState || ++cancels < cancelsMax);
+    };
+    try {
+      return await retry({ clock, backoff: [25, 500], signal: this.ended }, attempt, isTemporary);
+    } catch (error) {
+      const failure: CodedError = this.ended.reason ?? failureOf(this.#endpoint, error);
+      // A server that panics may have written the commit, and a cancellation may arrive just after it.
+      const { code = '', severity } = error as { readonly code?: string; readonly severity?: string };
+      if (attempts === 1 && lastingStates.test(code) && severity === 'ERROR') mayHaveRun = false;
+      if (statement.routine !== 'commit' || !mayHaveRun || failure.code === 'ERR_STATE_DIVERGED')
+        throw failure;
+      throw new CodedError('ERR_OUTCOME_UNKNOWN', `${failure.message}; the call may have taken effect`, {
+        code: failure.code,
+      });
+    }
+  }
+
+  async #admit(prefix: Prefix, routine: Routine): Promise<Admission> {
+    const connection = this.#connection.connect();
+    if (this.#admission?.connection !== connection) this.#admission = await this.#check(prefix, connection);
+    const admission = this.#admission;
+    const { confirmedAtMs } = admission;
+    // A primary that can no longer commit must not answer reads either. A load needs no lease, because a commit follows it.
+    const needsLease = routine === 'read' || routine === 'list';
+    const isConfirmed =
+      confirmedAtMs !== undefined && !(needsLease && this.#parts.clock.nowMs() - confirmedAtMs > leaseMs);
+    if (!isConfirmed && routine !== 'commit')
+      await this.#exchange(admission, { routine: 'confirm', request: {} });
+    return admission;
+  }
+
+  /** Gets a pass, or records a break. Takeovers are left to the log's store, and the pass admits nothing during one. */
+  async #check({ identity, id, breaks }: Prefix, connection: Connection): Promise<Admission> {
+    const { prefix } = this.#parts.options;
+    const { facts, pass, home, isWhole, hasSeen } = await this.#witness.check(connection, identity.id);
+    const era = eraOf(breaks);
+    if (pass !== null && pass.era > era) this.end(breakError(this.#endpoint));
+    else if (pass === null || !isWhole) throw new Error(notWhole);
+    else if (!hasSeen || pass.era < era) {
+      await this.#recordBreak(connection, facts, era);
+      throw new Error('the server lacks a commit that this instance has seen');
+    } else if (pass.idRevision === id.revision)
+      return { connection, caller: { prefix, cluster: identity.id, home, pass }, confirmedAtMs: undefined };
+    else
+      this.end(
+        postgresError(
+          this.#endpoint,
+          'ERR_FOREIGN_DATA',
+          `the data under ${prefix} was closed, removed or replaced`,
+        ),
+      );
+    throw this.ended.reason;
+  }
+
+  /** It has no effect if another instance has changed the standing meanwhile. The next check shows the outcome. */
+  async #recordBreak(connection: Connection, facts: Check['facts'], era: number): Promise<void> {
+    const { prefix, schema } = this.#parts.options;
+    const seen = { era, revision: 0, writer: null };
+    const change = judge({ ...facts, hasSeen: false }, { seen, isInstance: true, presenceKey: undefined });
+    if (typeof change === 'string') return;
+    const values = [prefix, this.#parts.writer, null, null, '[]', '[]', noBytes, JSON.stringify(change)];
+    await connection.send(statementsFor(schema).exchange, values);
+  }
+
+  async #exchange(
+    admission: Admission,
+    { routine, request, bytes = noBytes, pages }: Statement,
+  ): Promise<unknown> {
+    const { clock, writer } = this.#parts;
+    const { connection } = admission;
+    const caller = { ...admission.caller, writer, number: this.#commits, seen: this.counts };
+    const sentAtMs = clock.nowMs();
+    const answer = connection.send(this.#statements.exchange, [
+      routine,
+      JSON.stringify(caller),
+      JSON.stringify(request),
+      bytes,
+    ]);
+    const [json] = await this.#warmers.beside(answer, routine, pages);
+    if (connection !== this.#connection.current) throw new Error('another server has taken over');
+    const [result, counts]: [unknown, Count[]] = JSON.parse(json ?? '');
+    this.#witness.note(caller.cluster, counts);
+    if (routine === 'commit' || routine === 'confirm') admission.confirmedAtMs = sentAtMs;
+    return result;
+  }
+
+  /** The further connections may lead to a former server, or take the place that the next one needs. */
+  #disconnect(): void {
+    this.#connection.disconnect();
+    this.#warmers.close();
+  }
+}

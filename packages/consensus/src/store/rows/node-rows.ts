@@ -1,0 +1,159 @@
+/** The rows in the thread of a node: it opens the definitions without `version`, and answers the app's thread. */
+import { CodedError, decodeCopy, hasCode, inTime, invariant, messageOf } from '@quorate/core';
+import { typedLimits } from '@quorate/core/internal';
+import { answerSome } from '../../format/outcomes.ts';
+import type { WallStamp } from '../../format/payload.ts';
+import { handlerThreads } from '../../platform/handlers/handler-pool.ts';
+import { loadDriver } from '../../platform/stores/postgres/pg-driver.ts';
+import {
+  notOnRows,
+  type RowAnswer,
+  type RowHome,
+  type RowKind,
+  type RowMessage,
+  type RowSupport,
+  rowSupportKey,
+} from '../format/actor-rows.ts';
+import type { Prefix } from '../log/open-prefix.ts';
+import { Link, type LinkParts } from './link.ts';
+import { PrefixRows } from './prefix-rows.ts';
+
+export interface NodeRowsParts extends Omit<LinkParts, 'driver'> {
+  readonly machines: { keys(): readonly string[]; load(key: string): Promise<object> };
+  /** A tool runs no timers of actors that it has not opened. */
+  readonly isTool: boolean;
+}
+
+/** What the rows need of the log. */
+export interface RowsLog {
+  /** Resolves when group 0 has caught up. */
+  readonly prefix: Promise<Prefix>;
+  hasGroup(name: string): boolean;
+  stamp(): WallStamp;
+}
+
+export class NodeRows {
+  readonly link: Link;
+  readonly #parts: NodeRowsParts;
+  readonly #opening = new Map<string, Promise<RowKind>>();
+  readonly #kinds = new Map<string, RowKind>();
+  /** Both are set before the node gets its first message. */
+  #log!: RowsLog;
+  #rows!: Promise<PrefixRows>;
+  #home: Promise<RowHome> | undefined;
+
+  static async create(parts: NodeRowsParts): Promise<NodeRows> {
+    return new NodeRows(parts, new Link({ ...parts, driver: await loadDriver() }));
+  }
+
+  private constructor(parts: NodeRowsParts, link: Link) {
+    this.#parts = parts;
+    this.link = link;
+  }
+
+  get problems(): string[] {
+    return [...this.#kinds.values()].flatMap(({ problem }) => problem ?? []);
+  }
+
+  /** Timers run even if the app never opens their actors. */
+  start(log: RowsLog): void {
+    const { machines, isTool, instance } = this.#parts;
+    this.#log = log;
+    this.#rows = log.prefix.then((prefix) => new PrefixRows(this.link, prefix));
+    const open = (key: string) =>
+      this.#open(key).catch(async (error: unknown) => {
+        // The failures of the log and of modules are reported elsewhere.
+        await log.prefix;
+        if (this.link.ended.aborted || hasCode(error, 'ERR_MODULE_INVALID')) return;
+        instance.warn(`the timers of the actors "${key}" do not run in this instance: ${messageOf(error)}`);
+      });
+    void Promise.allSettled([this.#rows, ...(isTool ? [] : machines.keys().map(open))]);
+  }
+
+  async receive(message: RowMessage): Promise<RowAnswer> {
+    try {
+      return answerSome([null], await this.#serve(message));
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      return { code: error.code, message: error.message, details: error.details };
+    }
+  }
+
+  async #serve({ action, name, input, timeoutMs }: RowMessage): Promise<() => unknown> {
+    const deadlineMs = this.#parts.clock.nowMs() + timeoutMs;
+    const decoded = decodeCopy(input, typedLimits);
+    this.link.ended.throwIfAborted();
+    if (action === 'claim') {
+      await this.#within(timeoutMs, name, this.#requireOfLog(name, decoded as string | null));
+      return () => null;
+    }
+    const kind = this.#kinds.get(name) ?? (await this.#within(timeoutMs, name, this.#open(name)));
+    if (action === 'propose') return kind.propose(decoded, input.length, deadlineMs);
+    const answer = action === 'query' ? await kind.query(decoded, deadlineMs) : null;
+    return () => answer;
+  }
+
+  #within<T>(timeoutMs: number, name: string, work: Promise<T>): Promise<T> {
+    return inTime(this.#parts.clock, timeoutMs, work, () => {
+      const cause = this.link.outage ?? this.link.delay ?? 'is still loading';
+      throw new CodedError('ERR_NO_QUORUM', `"${name}" was not opened in time: this instance ${cause}`, {
+        name,
+      });
+    });
+  }
+
+  /** One name in both places would show empty actors to whoever looks in the wrong one. */
+  async #requireOfLog(name: string, key: string | null): Promise<void> {
+    const { machines } = this.#parts;
+    const rows = await this.#rows;
+    if (this.#log.hasGroup(name)) return;
+    if (key !== null && machines.keys().includes(key) && rowSupportKey in (await machines.load(key)))
+      throw notOnRows(`openGroup for the actors "${name}"`);
+    if (!(await rows.isRegistered(name))) return;
+    const line = `the actors "${name}" are kept in rows, so they have no group to open or remove. If their definition has gained a version, remove it`;
+    throw new CodedError('ERR_FOREIGN_DATA', line, { name });
+  }
+
+  #open(name: string): Promise<RowKind> {
+    const opening = this.#opening.get(name) ?? this.#openNow(name).finally(() => this.#opening.delete(name));
+    this.#opening.set(name, opening);
+    return opening;
+  }
+
+  async #openNow(name: string): Promise<RowKind> {
+    const { machines, clock, instance } = this.#parts;
+    const { link } = this;
+    const definition: { readonly [rowSupportKey]?: RowSupport } = await machines.load(name);
+    const support = definition[rowSupportKey];
+    if (support === undefined) {
+      const line = `the module of "${name}" in stateMachines does not export durable actors without version`;
+      throw new CodedError('ERR_MODULE_INVALID', line, { name });
+    }
+    const threads = handlerThreads.get(definition);
+    invariant(threads !== undefined, 'a loaded definition without version has threads');
+    threads.warm();
+    const rows = await this.#rows;
+    if (this.#log.hasGroup(name)) {
+      const line = `"${name}" is a group in the log, whose actors cannot be converted to rows. Give the definition its version again`;
+      throw new CodedError('ERR_FOREIGN_DATA', line, { name });
+    }
+    const outage = () => link.outage ?? link.delay;
+    this.#home ??= support.startHome({
+      rows,
+      clock,
+      ended: link.ended,
+      stamp: this.#log.stamp,
+      outage,
+      warn: instance.warn,
+    });
+    const kind = await (await this.#home).open({
+      name,
+      code: support.code,
+      threads,
+      register: () => rows.register(name),
+    });
+    if (threads.isLoading()) await new Promise<void>((loaded) => threads.loadAhead(loaded));
+    this.#kinds.set(name, kind);
+    return kind;
+  }
+}

@@ -1,0 +1,52 @@
+/** The routines that decide whether a server may serve an instance. `witness.ts` has the types of their JSON. */
+import { s, settings } from './dialect.ts';
+import { durableTables } from './tables.ts';
+
+export const admission = `
+-- It changes with the server's process, with a break, when the prefix is closed or replaced, and when a table is.
+CREATE FUNCTION ${s}.actor_pass_1(p text) RETURNS jsonb LANGUAGE plpgsql AS $$
+BEGIN
+  RETURN (SELECT jsonb_build_object(
+    'server', to_hex(hashtextextended(standing->>'process', 0)),
+    'era', coalesce((standing->'breaks'->-1->>'timeMs')::bigint, 0),
+    'idRevision', (SELECT k.revision FROM ${s}.keys k WHERE k.key = p || '/@/id' ORDER BY k.revision DESC LIMIT 1),
+    'files', concat_ws(' ', ${durableTables.map((table) => `pg_relation_filenode('${table}')`).join(', ')}))
+    FROM ${s}.prefixes WHERE prefix = p);
+END $$;
+
+-- The commits of one writer on one server belong to one history, so a later one proves an earlier one.
+CREATE FUNCTION ${s}.actor_has_seen_1(h int, seen jsonb) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+  RETURN NOT EXISTS (SELECT FROM jsonb_array_elements(seen) one WHERE (
+    SELECT true FROM ${s}.actor_commits c
+    WHERE c.home = h AND c.writer = one->>0 AND c.number >= (one->>1)::bigint AND c.server = one->>2 LIMIT 1) IS NULL);
+END $$;
+
+-- admit_1 knows only the tables of the log, which a parallel pg_restore finishes long before these.
+CREATE FUNCTION ${s}.actor_is_whole_1(h int) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+  IF num_nulls(${durableTables.map((table) => `to_regclass('${table}_pkey')`).join(', ')}) > 0 THEN RETURN false; END IF;
+  RETURN EXISTS (SELECT FROM ${s}.actor_defaults WHERE kind = h) AND EXISTS (SELECT FROM ${s}.actor_states WHERE kind = h)
+    AND EXISTS (SELECT FROM ${s}.actor_keys WHERE kind = h) AND EXISTS (SELECT FROM ${s}.actor_wakes WHERE kind = h)
+    AND EXISTS (SELECT FROM ${s}.actor_commits WHERE home = h AND writer = '');
+END $$;
+
+CREATE FUNCTION ${s}.actor_check_1(p text, owner text, seen jsonb) RETURNS json LANGUAGE plpgsql ${settings} AS $$
+DECLARE h int; is_whole boolean;
+BEGIN
+  LOCK ${durableTables.join(', ')} IN ACCESS SHARE MODE;
+  h := ${s}.actor_kind_1(owner, '');
+  is_whole := ${s}.actor_is_whole_1(h);
+  -- No server has the era -1, so admit_1 returns its facts.
+  RETURN json_build_object('facts', ${s}.admit_1(p, '{"era": -1}', NULL, false), 'pass', ${s}.actor_pass_1(p), 'home', h,
+    'isWhole', is_whole, 'hasSeen', is_whole AND ${s}.actor_has_seen_1(h, seen));
+END $$;
+
+-- It does not take the lock of the log. Its own lock keeps a restore from emptying a table after the admission.
+CREATE FUNCTION ${s}.actor_admit_1(caller jsonb) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  LOCK ${durableTables.join(', ')} IN ACCESS SHARE MODE;
+  IF ${s}.admit_1(caller->>'prefix', NULL, NULL, false) IS NULL AND caller->'pass' = ${s}.actor_pass_1(caller->>'prefix')
+    AND ${s}.actor_has_seen_1((caller->>'home')::int, caller->'seen') THEN RETURN; END IF;
+  RAISE 'the server has restarted or was replaced, and the instances are checking its data';
+END $$;`;

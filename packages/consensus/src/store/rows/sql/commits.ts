@@ -1,0 +1,58 @@
+/** The routines that make a commit count once, and keep the proof of it. */
+import { s } from './dialect.ts';
+
+const latest = `FROM ${s}.actor_commits c WHERE c.home = h AND c.writer = w.writer ORDER BY c.number DESC LIMIT 1`;
+const tidyEvery = 64;
+
+export const commits = `
+-- Locks the writer's row without changing it. The lock is written to the WAL, so the transaction waits for the standby.
+-- It also makes a repetition wait for the first attempt, and lets only one backend of an instance wait for a standby.
+CREATE FUNCTION ${s}.actor_confirm_1(h int, me text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  INSERT INTO ${s}.actor_writers VALUES (h, me) ON CONFLICT (home, writer) DO UPDATE SET writer = me WHERE false;
+END $$;
+
+-- The latest commit of each listed writer. Together they prove everything that the tables hold.
+CREATE FUNCTION ${s}.actor_counts_1(h int) RETURNS json LANGUAGE plpgsql AS $$
+BEGIN
+  RETURN to_json(ARRAY(SELECT json_build_array(w.writer, c.number, c.server, c.agreed)
+    FROM ${s}.actor_writers w, LATERAL (SELECT * ${latest}) c WHERE w.home = h AND c.retired IS NULL));
+END $$;
+
+-- Takes quiet writers off the list. Only a commit may do so, because it then stands for theirs, which it follows in the WAL.
+CREATE FUNCTION ${s}.actor_retire_1(h int, agreed_ms bigint) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE quiet text;
+BEGIN
+  FOR quiet IN SELECT w.writer FROM ${s}.actor_writers w
+    WHERE w.home = h AND (SELECT c.made > now() - interval '1 minute' ${latest}) IS NOT TRUE LIMIT 64 FOR UPDATE SKIP LOCKED
+  LOOP
+    DELETE FROM ${s}.actor_writers WHERE home = h AND writer = quiet;
+    UPDATE ${s}.actor_commits SET retired = greatest(now(), to_timestamp(agreed_ms / 1000))
+      WHERE home = h AND writer = quiet AND retired IS NULL;
+  END LOOP;
+  -- Their commits stay for a week, by both clocks, for the instances that have seen them and were cut off since.
+  DELETE FROM ${s}.actor_commits WHERE ctid = ANY (ARRAY(SELECT ctid FROM ${s}.actor_commits
+    WHERE home = h AND retired < least(now(), to_timestamp(agreed_ms / 1000)) - interval '7 days'
+    ORDER BY retired LIMIT 1024 FOR UPDATE SKIP LOCKED));
+END $$;
+
+CREATE FUNCTION ${s}.actor_commit_1(caller jsonb, request jsonb, bytes bytea) RETURNS json LANGUAGE plpgsql AS $$
+DECLARE
+  h int := caller->>'home'; me text := caller->>'writer'; n bigint := caller->>'number'; here text := caller->'pass'->>'server';
+  agreed_ms bigint := coalesce((request->>'agreedMs')::bigint, 0); previous record; outcome json;
+BEGIN
+  PERFORM ${s}.actor_confirm_1(h, me);
+  SELECT c.number, c.agreed, c.result INTO previous FROM ${s}.actor_commits c
+    WHERE c.home = h AND c.writer = me ORDER BY c.number DESC LIMIT 1;
+  IF previous.number >= n THEN RETURN previous.result; END IF;
+  IF request ? 'register' THEN outcome := to_json(${s}.actor_register_1(caller->>'cluster', request->>'register'));
+  ELSE outcome := ${s}.actor_store_1(me, request, bytes);
+  END IF;
+  INSERT INTO ${s}.actor_commits VALUES (h, me, n, here, coalesce(nullif(agreed_ms, 0), previous.agreed, 0), outcome);
+  -- A writer that does not live long tidies up too.
+  IF n % ${tidyEvery} = 0 OR (agreed_ms > 0 AND previous.agreed = 0) THEN
+    DELETE FROM ${s}.actor_commits WHERE home = h AND writer = me AND number BETWEEN n - ${2 * tidyEvery} AND n - 1 AND server = here;
+    PERFORM ${s}.actor_retire_1(h, agreed_ms);
+  END IF;
+  RETURN outcome;
+END $$;`;

@@ -1,0 +1,18 @@
+/** What the statements of this folder share. */
+
+/** Stands for the name of the schema. */
+export const schemaName = '<schema>';
+export const s = `"${schemaName}"`;
+
+/** The plans are cached while the tables are still tiny, so they must not depend on statistics. */
+export const settings = `SET search_path = pg_catalog SET enable_seqscan = off SET enable_bitmapscan = off
+  SET enable_hashjoin = off SET enable_mergejoin = off SET enable_sort = off SET enable_material = off SET jit = off
+  SET plan_cache_mode = force_generic_plan SET lock_timeout = '2500ms'`;
+
+/** A statement that has taken this long answers with what it has. Its connection would give up after five seconds. */
+export const isLate = `clock_timestamp() > now() + interval '1 s'`;
+
+/** The value at a place in the parameter `bytes`. A place is an offset and a length, or null. */
+export function bytesAt(place: string): string {
+  return `substring(bytes FROM (${place}->>0)::int + 1 FOR (${place}->>1)::int)`;
+}

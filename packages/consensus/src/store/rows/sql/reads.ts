@@ -1,0 +1,58 @@
+/** The routines that read actors. They are STABLE, so all that one returns is from one snapshot. */
+import { isLate, s, settings } from './dialect.ts';
+
+const actor = `json_build_array(a.version, a.tag, a.revision, a.migrations, encode(a.timers, 'base64'), encode(a.state, 'base64'))`;
+const actorBytes = 'octet_length(a.state) + octet_length(a.timers)';
+
+export const reads = `
+-- Answers for the first of the wanted actors and keys, and at least for two, which one call may need.
+CREATE FUNCTION ${s}.actor_read_1(request jsonb) RETURNS json LANGUAGE plpgsql STABLE AS $$
+DECLARE
+  k int := request->>'kind'; wanted record; item json; size int; items json[] := '{}'; room int := ${4 * 2 ** 20};
+  defaults_version text; defaults json;
+BEGIN
+  FOR wanted IN SELECT * FROM jsonb_to_recordset(request->'wanted') w (id bytea, key bytea) LOOP
+    IF wanted.key IS NULL THEN
+      SELECT ${actor}, ${actorBytes} INTO item, size FROM ${s}.actor_states a WHERE a.kind = k AND a.id = wanted.id;
+    ELSE
+      SELECT to_json(encode(y.answer, 'base64')), octet_length(y.answer) INTO item, size
+        FROM ${s}.actor_keys y WHERE y.kind = k AND y.id = wanted.id AND y.key = wanted.key;
+    END IF;
+    items := array_append(items, item);
+    room := room - coalesce(size, 0);
+    EXIT WHEN (room < 0 OR ${isLate}) AND cardinality(items) >= 2;
+  END LOOP;
+  SELECT coalesce(sum(d.version), 0) INTO defaults_version FROM ${s}.actor_defaults d WHERE d.kind = k;
+  IF defaults_version <> request->>'defaultsVersion' THEN
+    defaults := to_json(ARRAY(SELECT json_build_array(d.migrations, encode(d.field, 'base64'), encode(d.value, 'base64'))
+      FROM ${s}.actor_defaults d WHERE d.kind = k));
+  END IF;
+  RETURN json_build_object('items', items, 'defaultsVersion', defaults_version, 'defaults', defaults);
+END $$;
+
+CREATE FUNCTION ${s}.actor_list_1(request jsonb) RETURNS json LANGUAGE plpgsql STABLE AS $$
+DECLARE
+  k int := request->>'kind'; low bytea := request->>'from'; high bytea := request->>'until';
+  a record; items json[] := '{}'; room int := ${2 ** 20};
+BEGIN
+  FOR a IN SELECT * FROM ${s}.actor_states WHERE kind = k AND id >= low AND id < high ORDER BY id LIMIT 512 LOOP
+    items := array_append(items, json_build_array(encode(a.id, 'base64'), ${actor}));
+    room := room - (${actorBytes});
+    EXIT WHEN room < 0 OR ${isLate};
+  END LOOP;
+  RETURN to_json(items);
+END $$;
+
+-- It only brings pages into the cache and returns nothing, so it needs no admission.
+CREATE FUNCTION ${s}.actor_warm_1(k int, pages jsonb) RETURNS void LANGUAGE plpgsql STABLE ${settings} AS $$
+DECLARE wanted record;
+BEGIN
+  FOR wanted IN SELECT * FROM jsonb_to_recordset(pages) w (id bytea, key bytea, "isWake" boolean) LOOP
+    IF wanted."isWake" THEN PERFORM due FROM ${s}.actor_wakes WHERE kind = k AND id = wanted.id;
+    -- The concatenation reads a state that is stored apart from its row.
+    ELSIF wanted.key IS NULL THEN PERFORM state || timers FROM ${s}.actor_states WHERE kind = k AND id = wanted.id;
+    ELSE PERFORM expires FROM ${s}.actor_keys WHERE kind = k AND id = wanted.id AND key = wanted.key;
+    END IF;
+    EXIT WHEN ${isLate};
+  END LOOP;
+END $$;`;

@@ -1,0 +1,69 @@
+/** What an instance sends. Every read and write of actors goes through one procedure, and so through the admission. */
+import { admission } from './admission.ts';
+import { commits } from './commits.ts';
+import { s, schemaName, settings } from './dialect.ts';
+import { kinds } from './kinds.ts';
+import { polls } from './polls.ts';
+import { reads } from './reads.ts';
+import { tables } from './tables.ts';
+import { turns } from './turns.ts';
+import { writes } from './writes.ts';
+
+export type Routine = 'confirm' | 'commit' | 'load' | 'read' | 'list' | 'poll' | 'find';
+
+const exchange = `
+-- Its settings also hold for the routines that it calls.
+CREATE FUNCTION ${s}.actor_serve_1(routine text, caller jsonb, request jsonb, bytes bytea) RETURNS json LANGUAGE plpgsql ${settings} AS $$
+DECLARE h int := caller->>'home'; me text := caller->>'writer'; result json;
+BEGIN
+  PERFORM ${s}.actor_admit_1(caller);
+  CASE routine
+    WHEN 'confirm' THEN PERFORM ${s}.actor_confirm_1(h, me);
+    WHEN 'commit' THEN result := ${s}.actor_commit_1(caller, request, bytes);
+    WHEN 'load' THEN
+      -- The turns come first, so that the read sees the commit that has passed one on.
+      result := ${s}.actor_turns_1(me, request);
+      result := json_build_array(result, ${s}.actor_read_1(request));
+    WHEN 'read' THEN result := ${s}.actor_read_1(request);
+    WHEN 'list' THEN result := ${s}.actor_list_1(request);
+    WHEN 'poll' THEN result := ${s}.actor_poll_1(me, request);
+    WHEN 'find' THEN result := to_json(${s}.actor_kind_1(caller->>'cluster', request->>'name'));
+  END CASE;
+  -- The counts come last, so they cover all that was read.
+  RETURN json_build_array(result, ${s}.actor_counts_1(h));
+END $$;
+
+-- It commits by itself, so a client that freezes holds no lock.
+CREATE PROCEDURE ${s}.actor_exchange_1(routine text, caller jsonb, request jsonb, bytes bytea, INOUT answer json) LANGUAGE plpgsql AS $$
+BEGIN
+  -- The role may have other defaults, and only a new transaction can change its isolation.
+  COMMIT;
+  SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+  SET LOCAL client_min_messages = warning;
+  IF routine IN ('confirm', 'commit') THEN SET LOCAL synchronous_commit = on; ELSE SET LOCAL synchronous_commit = off; END IF;
+  answer := ${s}.actor_serve_1(routine, caller, request, bytes);
+  COMMIT;
+END $$;`;
+
+/** It follows the installation of the log. Any number of instances may run it at once. */
+const installation = `BEGIN ISOLATION LEVEL READ COMMITTED;
+DO $install$ BEGIN
+PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${schemaName}'));
+IF EXISTS (SELECT FROM pg_proc WHERE proname = 'actor_exchange_1' AND pronamespace = '${s}'::regnamespace) THEN RETURN; END IF;
+${[tables, kinds, admission, turns, reads, writes, commits, polls, exchange].join('\n')}
+END $install$;
+COMMIT;`;
+
+export type RowStatements = Readonly<Record<'install' | 'found' | 'check' | 'exchange' | 'warm', string>>;
+
+/** @param schema has been checked to need no escaping. All ids, names and values are parameters */
+export function rowStatementsFor(schema: string): RowStatements {
+  const named = (text: string): string => text.replaceAll(schemaName, schema);
+  return {
+    install: named(installation),
+    found: named(`CALL ${s}.actor_found_1($1)`),
+    check: named(`SELECT ${s}.actor_check_1($1, $2, $3)`),
+    exchange: named(`CALL ${s}.actor_exchange_1($1, $2, $3, $4, NULL)`),
+    warm: named(`SELECT ${s}.actor_warm_1($1, $2)`),
+  };
+}

@@ -1,0 +1,75 @@
+/** The routine that stores a `RowBatch`. Each actor's change counts wholly or not at all, as it does in the log. */
+import { bytesAt, s } from './dialect.ts';
+
+const changes = `jsonb_to_recordset(request->'changes')
+    c (id bytea, base bigint, tag bigint, migrations int, timers jsonb, state jsonb, "isRemoved" boolean)`;
+const keys = `jsonb_to_recordset(request->'keys') y (id bytea, key bytea, expires bigint, answer jsonb)`;
+const wakes = `jsonb_to_recordset(request->'wakes') w (id bytea, due bigint)`;
+const idsIn = (list: string) => `ARRAY(SELECT jsonb_array_elements_text(request->'${list}')::bytea)`;
+const counts = 'NOT IN (SELECT unnest(lost))';
+
+/** With `id = ANY`, a plan for a tiny table would read all rows of the kind. */
+const deleteFrom = (table: string, ids: string) => `DELETE FROM ${s}.actor_${table} WHERE ctid = ANY (ARRAY(
+      SELECT (SELECT o.ctid FROM ${s}.actor_${table} o WHERE o.kind = k AND o.id = u.id) FROM (${ids}) u (id)))`;
+
+export const writes = `
+-- The first value of a field counts until it is withdrawn.
+CREATE FUNCTION ${s}.actor_record_1(k int, defaults jsonb, bytes bytea) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  INSERT INTO ${s}.actor_defaults AS o SELECT k, d.migrations, sha256(d.field), 1, d.field, ${bytesAt('d.value')}
+    FROM jsonb_to_recordset(defaults) d (migrations int, field bytea, value jsonb) ORDER BY d.migrations, d.field
+    ON CONFLICT (kind, migrations, field_hash) DO UPDATE SET value = excluded.value, version = o.version + 1
+    WHERE (o.value IS NULL) <> (excluded.value IS NULL);
+END $$;
+
+-- Returns the ids of the changes that have not counted.
+CREATE FUNCTION ${s}.actor_store_1(me text, request jsonb, bytes bytea) RETURNS json LANGUAGE plpgsql AS $$
+DECLARE k int := request->>'kind'; v bigint := request->>'version'; created bytea[]; updated bytea[]; lost bytea[] := '{}';
+BEGIN
+  IF request->'defaults' <> '[]' THEN PERFORM ${s}.actor_record_1(k, request->'defaults', bytes); END IF;
+
+  -- Only these inserts and those of defaults wait for other commits. They come first and in order, so there is no deadlock.
+  -- An actor that stays absent gets a row too, as its lock.
+  WITH a AS (INSERT INTO ${s}.actor_states
+    SELECT v, c.tag, v, k, c.migrations, c.id, coalesce(${bytesAt('c.timers')}, ''), coalesce(${bytesAt('c.state')}, '')
+    FROM ${changes} WHERE c.base = 0 ORDER BY c.id
+    ON CONFLICT (kind, id) DO NOTHING RETURNING id) SELECT ARRAY(TABLE a) INTO created;
+
+  -- No version shows that a key is new: absence recurs, and a crash can undo the sweep of a key.
+  IF request->'keys' <> '[]' THEN
+    lost := ARRAY(SELECT y.id FROM ${keys}
+      WHERE (SELECT true FROM ${s}.actor_keys o WHERE o.kind = k AND o.id = y.id AND o.key = y.key));
+    ${deleteFrom('states', 'SELECT unnest(created) INTERSECT SELECT unnest(lost)')};
+  END IF;
+
+  -- A locked row counts as a conflict.
+  WITH a AS (UPDATE ${s}.actor_states a SET version = v, tag = c.tag, migrations = c.migrations,
+      revision = CASE WHEN c.state IS NULL AND c.migrations = a.migrations THEN a.revision ELSE v END,
+      timers = coalesce(${bytesAt('c.timers')}, a.timers), state = coalesce(${bytesAt('c.state')}, a.state)
+    FROM ${changes},
+      LATERAL (SELECT ctid FROM ${s}.actor_states l WHERE l.kind = k AND l.id = c.id AND l.version = c.base FOR UPDATE SKIP LOCKED) l
+    WHERE c.base <> 0 AND c.id ${counts} AND a.ctid = l.ctid RETURNING a.id) SELECT ARRAY(TABLE a) INTO updated;
+  IF cardinality(created) + cardinality(updated) < jsonb_array_length(request->'changes') THEN
+    lost := lost || ARRAY(SELECT c.id FROM ${changes} EXCEPT SELECT unnest(created || updated));
+  END IF;
+
+  IF request->'changes' @> '[{"isRemoved": true}]' THEN
+    ${deleteFrom('states', `SELECT c.id FROM ${changes} WHERE c."isRemoved" AND c.id ${counts}`)};
+  END IF;
+  IF request->'keys' <> '[]' THEN
+    INSERT INTO ${s}.actor_keys SELECT y.expires, k, y.id, y.key, ${bytesAt('y.answer')} FROM ${keys} WHERE y.id ${counts};
+  END IF;
+  IF request->'wakes' <> '[]' THEN
+    ${deleteFrom('wakes', `SELECT w.id FROM ${wakes} WHERE w.due IS NULL AND w.id ${counts}`)};
+    INSERT INTO ${s}.actor_wakes SELECT w.due, k, w.id FROM ${wakes} WHERE w.due IS NOT NULL AND w.id ${counts}
+      ON CONFLICT (kind, id) DO UPDATE SET due = excluded.due, claimer = NULL;
+  END IF;
+
+  IF request->'passed' <> '[]' THEN
+    DELETE FROM ${s}.actor_turns WHERE kind = k AND id = ANY (${idsIn('passed')}) AND writer = me AND id ${counts};
+  END IF;
+  IF lost <> '{}' OR request->'held' <> '[]' THEN
+    PERFORM ${s}.actor_queue_1(k, me, lost || ${idsIn('held')}, (request->>'turnMs')::int);
+  END IF;
+  RETURN to_json(ARRAY(SELECT encode(unnest(lost), 'base64')));
+END $$;`;

@@ -1,0 +1,71 @@
+/** What an instance has seen of the rows, and whether a server still has it. `postgres/continuity.ts` has the rules. */
+import { LastingValue } from '../../platform/stores/lasting-value.ts';
+import type { Connection } from '../../platform/stores/postgres/connection.ts';
+import type { Facts } from '../../platform/stores/postgres/continuity.ts';
+
+/** The latest commit of a writer. */
+export type Count = readonly [writer: string, number: number, server: string, agreedMs: number];
+
+/** A server admits only statements that carry its current pass. It has further fields, which only the server reads. */
+export interface Pass {
+  readonly era: number;
+  readonly idRevision: number | null;
+}
+
+export interface Check {
+  readonly facts: Omit<Facts, 'hasSeen'>;
+  /** Null if the server does not know the prefix. */
+  readonly pass: Pass | null;
+  readonly home: number | null;
+  readonly isWhole: boolean;
+  readonly hasSeen: boolean;
+}
+
+export const notWhole =
+  'a table of the actors lacks its rows or its primary key. If it is being restored, finish the restore';
+
+export class Witness {
+  readonly #statement: string;
+  readonly #prefix: string;
+  readonly #seen: LastingValue<{ readonly cluster: string; readonly counts: readonly Count[] }>;
+
+  /** @param memory outlives the thread */
+  constructor(statement: string, prefix: string, memory: SharedArrayBuffer) {
+    this.#statement = statement;
+    this.#prefix = prefix;
+    this.#seen = new LastingValue(memory);
+  }
+
+  get counts(): readonly Count[] {
+    return this.#seen.get()?.counts ?? [];
+  }
+
+  /** To be called before anyone learns of an answer. A writer that is no longer listed is covered by one that is. */
+  note(cluster: string, answered: readonly Count[]): void {
+    const before = new Map(this.counts.map((count) => [count[0], count]));
+    // Rows that are reloaded during a statement must not erase the evidence.
+    const counts = answered.map((count) => {
+      const known = before.get(count[0]);
+      return known !== undefined && known[1] > count[1] ? known : count;
+    });
+    if (counts.length > 0) this.#seen.set({ cluster, counts });
+  }
+
+  async check(connection: Pick<Connection, 'send'>, cluster: string): Promise<Check> {
+    const [json] = await connection.send(this.#statement, [
+      this.#prefix,
+      cluster,
+      JSON.stringify(this.counts),
+    ]);
+    return JSON.parse(json ?? '');
+  }
+
+  /** @throws if that cannot be told yet */
+  async isContinuedBy(connection: Pick<Connection, 'send'>): Promise<boolean> {
+    const seen = this.#seen.get();
+    if (seen === undefined) return true;
+    const { isWhole, hasSeen } = await this.check(connection, seen.cluster);
+    if (!isWhole) throw new Error(notWhole);
+    return hasSeen;
+  }
+}

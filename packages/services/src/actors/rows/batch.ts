@@ -1,0 +1,121 @@
+/** Turns the `Effects` of a proposer into the rows of one commit. */
+import type { RowBatch } from '@quorate/consensus/internal';
+import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
+import { type AddedKey, type Change, type Effects, holdingTag, tagOf } from '../replicated/effects.ts';
+import { bytesFrom, textKey } from '../replicated/pages/bytes.ts';
+import { patched } from '../replicated/patch.ts';
+import { packAnswer, packTimers } from './row-format.ts';
+import { dueTimeOf, type LoadedActor, type View } from './view.ts';
+
+/** A key is kept a little longer than it has to be, because its lifetime counts from before its commit. */
+const keyGraceMs = 1_000;
+
+export class Batch {
+  readonly rows: RowBatch;
+  /** The actors whose changes are left out, because they send messages. Only a timer before a call gets that far. */
+  readonly refused = new Set<string>();
+  readonly #view: View;
+  readonly #isWake: boolean;
+  readonly #written: [LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]][] = [];
+
+  /** @param effects undefined if all work has to wait */
+  constructor(
+    view: View,
+    effects: Effects | undefined,
+    { kind, turnMs, isWake }: Pick<RowBatch, 'kind' | 'turnMs'> & { isWake: boolean },
+  ) {
+    const [, tag = 0, changes = [], defaults = []] = effects ?? [];
+    const held = new Set(changes.flatMap(([id, baseTag]) => (baseTag === holdingTag ? [id] : [])));
+    const byId = new Map(changes.filter((one) => one[1] !== holdingTag).map((one) => [one[0], one]));
+    this.#view = view;
+    this.#isWake = isWake;
+    this.rows = {
+      kind,
+      turnMs,
+      agreedMs: view.wall.nowMs,
+      defaults: defaults.map(([migrations, field, value]) => [
+        migrations,
+        textKey(field),
+        value && bytesFrom(value),
+      ]),
+      changes: [],
+      keys: [],
+      wakes: [],
+      passed: [],
+      held: Array.from(held, textKey),
+    };
+    for (const loaded of view.ready) {
+      const { id, actor, turn } = loaded;
+      const change = byId.get(id);
+      if (change?.[5]) this.refused.add(id);
+      else this.#add(loaded, change === undefined ? actor : changed(actor, change, tag), change?.[7] ?? []);
+      const isDone =
+        change !== undefined || view.left.has(id) || (isWake && dueTimeOf(actor) > view.wall.nowMs);
+      if (turn === 'own' && isDone && !held.has(id)) this.rows.passed.push(textKey(id));
+    }
+  }
+
+  get isEmpty(): boolean {
+    const { defaults, changes, passed, held } = this.rows;
+    return defaults.length + changes.length + passed.length + held.length === 0;
+  }
+
+  /** Brings the view up to the commit. @param lost the actors whose changes have not counted */
+  applyToView(lost: ReadonlySet<string>): void {
+    for (const [loaded, after, keys] of this.#written) {
+      if (lost.has(loaded.id)) continue;
+      loaded.actor = after;
+      for (const [key, fingerprint, result] of keys) loaded.answers.set(key, { fingerprint, result });
+    }
+  }
+
+  #add(loaded: LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]): void {
+    const { nowMs, isAgreed } = this.#view.wall;
+    const { actor: before, row } = loaded;
+    const dueMs = dueTimeOf(after);
+    const movesWake = this.#movesWake(dueTimeOf(before), dueMs);
+    // A handler that has only read takes effect at the snapshot, and needs no lock.
+    if (after === before && keys.length === 0 && !movesWake) return;
+    const id = textKey(loaded.id);
+    this.#written.push([loaded, after, keys]);
+    this.rows.changes.push({
+      id,
+      base: row?.version ?? 0,
+      tag: tagOf(after),
+      migrations: migrationsOf(after),
+      timers: after && after.timers !== before?.timers ? packTimers(after.timers) : undefined,
+      state: after?.state === before?.state ? undefined : after?.state,
+      isRemoved: after === undefined,
+    });
+    // A wake in the past would lie behind the cursors of the polls.
+    if (movesWake)
+      this.rows.wakes.push({
+        id,
+        due: Number.isFinite(dueMs) ? Math.max(dueMs, isAgreed ? nowMs : 0) : null,
+      });
+    for (const [key, fingerprint, result, ttlMs] of keys) {
+      const expires = isAgreed ? nowMs + ttlMs + keyGraceMs : -ttlMs;
+      this.rows.keys.push({ id, key: textKey(key), expires, answer: packAnswer({ fingerprint, result }) });
+    }
+  }
+
+  /** Work that is still due keeps its claim, and a timer that a call has postponed keeps its early wake. */
+  #movesWake(beforeMs: number, afterMs: number): boolean {
+    const { nowMs } = this.#view.wall;
+    if (this.#isWake || beforeMs <= nowMs) return afterMs > nowMs;
+    return afterMs < beforeMs || (Number.isFinite(beforeMs) && !Number.isFinite(afterMs));
+  }
+}
+
+function changed(
+  before: Actor | undefined,
+  { 2: patch, 3: timers, 4: migrations }: Change,
+  tag: number,
+): Actor | undefined {
+  if (typeof patch === 'string') return patch === 'same' ? before : undefined;
+  return {
+    state: patched(before?.state ?? '', patch),
+    timers: timers ?? before?.timers ?? noTimers,
+    mark: [tag, migrations],
+  };
+}

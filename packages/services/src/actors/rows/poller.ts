@@ -1,0 +1,101 @@
+/** Claims the due wakes and sweeps the expired keys of all definitions, with one statement at a time. */
+import type { RowHost, RowPoll, RowPollResult } from '@quorate/consensus/internal';
+import { messageOf } from '@quorate/core';
+import { textOf } from '../replicated/pages/bytes.ts';
+import type { AgreedTime } from './agreed-time.ts';
+import { Steps } from './steps.ts';
+
+export interface Polled {
+  readonly kind: number;
+  readonly hasRoomForWakes: boolean;
+  /** Whether its code has lately been too old for an actor. */
+  readonly yields: boolean;
+  wake(ids: readonly string[]): void;
+  noteFailure(line: string): void;
+}
+
+/** The first two are agreed times, and the others are by the monotonic clock. */
+interface Cursors {
+  wakesFromMs: number;
+  keysFromMs: number;
+  sweepAtMs: number;
+  rewindAtMs: number;
+}
+
+/** An instance knows when its own timers are due, so this delays only those of one that has ended. */
+const pollEveryMs = 500;
+/** Timers that are due close together share a poll. */
+const pollMsMin = 5;
+const sweepEveryMs = 2_000;
+/** A commit that an outage has delayed can add rows behind the cursors. */
+const rewindEveryMs = 30_000;
+
+export class Poller {
+  readonly #host: RowHost;
+  readonly #time: AgreedTime;
+  readonly #steps: Steps;
+  /** The one that has waited longest comes first, because a slow poll leaves the last ones out. */
+  readonly #cursors = new Map<Polled, Cursors>();
+
+  constructor(host: RowHost, time: AgreedTime) {
+    this.#host = host;
+    this.#time = time;
+    this.#steps = new Steps(host.clock, () => this.#step());
+  }
+
+  add(polled: Polled): void {
+    this.#cursors.set(polled, { wakesFromMs: 0, keysFromMs: 0, sweepAtMs: 0, rewindAtMs: 0 });
+    this.#steps.within(0);
+  }
+
+  /** @param dueMs an agreed time at which a wake is due */
+  expect(dueMs: number): void {
+    if (Number.isFinite(dueMs))
+      this.#steps.within(Math.min(pollEveryMs, Math.max(pollMsMin, dueMs - this.#time.now().nowMs)));
+  }
+
+  async #step(): Promise<void> {
+    const { rows, ended } = this.#host;
+    if (ended.aborted) return;
+    this.#steps.within(pollEveryMs);
+    const { nowMs, isAgreed } = this.#time.now();
+    // Without the time it still polls, because an instance vouches for the commits that it has seen.
+    const polled = isAgreed ? [...this.#cursors] : [];
+    try {
+      const results = await rows.poll(
+        nowMs,
+        polled.map((one) => this.#requestOf(...one)),
+      );
+      for (const [at, result] of results.entries()) this.#note(...(polled[at] as [Polled, Cursors]), result);
+    } catch (error) {
+      for (const [one] of polled) one.noteFailure(messageOf(error));
+    }
+  }
+
+  #requestOf({ kind, hasRoomForWakes, yields }: Polled, cursors: Cursors): RowPoll {
+    const nowMs = this.#host.clock.nowMs();
+    if (nowMs >= cursors.rewindAtMs)
+      Object.assign(cursors, { wakesFromMs: 0, keysFromMs: 0, rewindAtMs: nowMs + rewindEveryMs });
+    return {
+      kind,
+      yields,
+      wakesFromMs: hasRoomForWakes ? cursors.wakesFromMs : null,
+      keysFromMs: nowMs >= cursors.sweepAtMs ? cursors.keysFromMs : null,
+    };
+  }
+
+  #note(polled: Polled, cursors: Cursors, { wakes, keys }: RowPollResult): void {
+    this.#cursors.delete(polled);
+    this.#cursors.set(polled, cursors);
+    if (keys !== null) {
+      cursors.keysFromMs = keys.fromMs;
+      if (keys.hasMore) this.#steps.within(pollMsMin);
+      else cursors.sweepAtMs = this.#host.clock.nowMs() + sweepEveryMs;
+    }
+    if (wakes === null) return this.#steps.within(pollEveryMs / 10);
+    cursors.wakesFromMs = wakes.fromMs;
+    if (wakes.ids.length > 0) polled.wake(wakes.ids.map(textOf));
+    // Work for newer code comes back, and must not keep the database busy.
+    if (wakes.nextMs !== null && !polled.yields) this.expect(wakes.nextMs);
+  }
+}

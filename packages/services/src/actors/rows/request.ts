@@ -1,0 +1,68 @@
+/** A call or a read that waits in a queue until it is answered, or its deadline passes. */
+import type { RowHost } from '@quorate/consensus/internal';
+import { CodedError } from '@quorate/core';
+import { SharedDeadline } from '../../client/shared-deadline.ts';
+import { errorAtDeadline, othersWentFirst } from '../caller/call-errors.ts';
+
+export class Request<Result> {
+  readonly promise: Promise<Result>;
+  /** What it waits for. While that is its `commit`, it may take effect even after its deadline. */
+  awaits: 'rows' | 'turn' | 'timer' | 'commit' = 'rows';
+  isSettled = false;
+  readonly #host: RowHost;
+  readonly #deadline: SharedDeadline;
+  readonly #onEnd: () => void;
+  #resolve!: (result: Result) => void;
+  #reject!: (error: unknown) => void;
+
+  constructor(host: RowHost, deadlineMs: number, onEnd: () => void) {
+    this.#host = host;
+    this.#deadline = new SharedDeadline(host.clock, deadlineMs, this);
+    this.#onEnd = onEnd;
+    this.promise = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+  }
+
+  resolve(result: Result): void {
+    this.#end();
+    this.#resolve(result);
+  }
+
+  reject(error: unknown): void {
+    this.#end();
+    this.#reject(error);
+  }
+
+  expire(): void {
+    const outage = this.#host.outage();
+    const waits =
+      this.awaits === 'timer' ? ': a due timer of the actor is slow, or the clocks do not agree' : '';
+    const cause = outage === undefined ? waits : `: this instance ${outage}`;
+    if (this.awaits === 'commit')
+      this.reject(
+        new CodedError('ERR_OUTCOME_UNKNOWN', `no answer in time; it may still take effect${cause}`, {}),
+      );
+    else if (this.awaits === 'turn' && outage === undefined) this.reject(errorAtDeadline(othersWentFirst));
+    else this.reject(new CodedError('ERR_NO_QUORUM', `no answer in time; it had no effect${cause}`, {}));
+  }
+
+  #end(): void {
+    if (this.isSettled) return;
+    this.isSettled = true;
+    this.#deadline.cancel();
+    this.#onEnd();
+  }
+}
+
+/** The oldest items of a queue, which stay in it. */
+export function firstOf<Item>(
+  queue: Iterable<Item>,
+  count: number,
+  isEnough?: (item: Item) => boolean,
+): Item[] {
+  const first: Item[] = [];
+  for (const item of queue) if (first.push(item) >= count || isEnough?.(item)) break;
+  return first;
+}

@@ -1,0 +1,170 @@
+/** The calls and wakes of one definition that wait for a round. The two kinds take turns. */
+import { notOnRows, type RowHost } from '@quorate/consensus/internal';
+import { messageOf } from '@quorate/core';
+import { type AnyCall, actorCommandKind, turnMs } from '../message.ts';
+import { keyedOutcomeOf, outcomeOf } from '../replicated/call-outcomes.ts';
+import type { Loader, Need } from './loader.ts';
+import { firstOf, Request } from './request.ts';
+import type { RoundResult, RoundRunner } from './round.ts';
+import { Steps } from './steps.ts';
+import { dueTimeOf, type View } from './view.ts';
+
+export interface RoundQueueParts {
+  readonly host: RowHost;
+  readonly loader: Loader;
+  readonly runner: RoundRunner;
+  /** Called with the view of each round, after its commit. */
+  readonly onRound: (view: View) => void;
+  /** Reports a failure that no caller receives. */
+  readonly onFailure: (line: string) => void;
+}
+
+interface WaitingCall extends Need {
+  readonly call: AnyCall;
+  readonly bytes: number;
+  readonly request: Request<() => unknown>;
+}
+
+/** Rounds shrink while they are slow or fail, so that a commit stays well within the patience of its connection. */
+const round = { sizeMin: 16, sizeMax: 1_024, slowMs: 1_000, argumentBytesMax: 4 * 2 ** 20 };
+/** The pause grows while all work waits for other instances, or for slow timers. */
+const [pauseMsMin, pauseMsMax] = [2, 20];
+const turnMsMax = 8 * turnMs;
+
+export class RoundQueue {
+  readonly #parts: RoundQueueParts;
+  readonly #steps: Steps;
+  readonly #calls = new Set<WaitingCall>();
+  readonly #wakes = new Set<string>();
+  #size = round.sizeMax;
+  #pauseMs = 0;
+  /** An instance with a slow link gets longer turns. */
+  #turnMs = turnMs;
+
+  constructor(parts: RoundQueueParts) {
+    this.#parts = parts;
+    this.#steps = new Steps(parts.host.clock, () => this.#step());
+  }
+
+  get hasRoomForWakes(): boolean {
+    return this.#wakes.size < round.sizeMax;
+  }
+
+  /** To be awaited before any other use. A release that only reads has shown its defaults too. */
+  async recordDefaults(): Promise<void> {
+    while (this.#parts.runner.proposer.mayLackDefaults) await this.#runWakes([]);
+  }
+
+  /** See `RowKind.propose`. */
+  call(call: AnyCall, bytes: number, deadlineMs: number): Promise<() => unknown> {
+    const request = new Request<() => unknown>(this.#parts.host, deadlineMs, () =>
+      this.#calls.delete(waiting),
+    );
+    const key = call[0] === actorCommandKind.keyedCall ? call[5] : undefined;
+    const waiting: WaitingCall = { id: call[1], key, call, bytes, request };
+    this.#calls.add(waiting);
+    this.#steps.within(0);
+    return request.promise;
+  }
+
+  /** Without ids, it only records the defaults that are missing. */
+  wake(ids: readonly string[]): void {
+    for (const id of ids) this.#wakes.add(id);
+    this.#steps.within(0);
+  }
+
+  async #step(): Promise<void> {
+    const { host, runner, onFailure } = this.#parts;
+    const beganAtMs = host.clock.nowMs();
+    let [bytes, hasAdvanced, hasFailed] = [0, false, false];
+    const calls = firstOf(this.#calls, this.#size, (call) => {
+      bytes += call.bytes;
+      return bytes >= round.argumentBytesMax;
+    });
+    try {
+      if (calls.length > 0) hasAdvanced = await this.#runCalls(calls);
+    } catch (error) {
+      hasFailed = true;
+      for (const { request } of calls) request.reject(error);
+    }
+    const wakes = firstOf(this.#wakes, this.#size);
+    try {
+      if (wakes.length > 0 || runner.proposer.mayLackDefaults)
+        hasAdvanced = (await this.#runWakes(wakes)) || hasAdvanced;
+    } catch (error) {
+      hasFailed = true;
+      // Their claims expire, and a later poll finds them again.
+      for (const id of wakes) this.#wakes.delete(id);
+      onFailure(messageOf(error));
+    }
+    const tookMs = host.clock.nowMs() - beganAtMs;
+    this.#size = within(
+      round.sizeMin,
+      round.sizeMax,
+      hasFailed || tookMs > round.slowMs ? this.#size / 2 : 2 * this.#size,
+    );
+    this.#turnMs = within(turnMs, turnMsMax, Math.ceil(Math.max(3 * tookMs, 0.9 * this.#turnMs)));
+    this.#pauseMs = hasAdvanced ? 0 : within(pauseMsMin, pauseMsMax, this.#pauseMs + 1);
+    if (this.#calls.size + this.#wakes.size > 0) this.#steps.within(this.#pauseMs);
+  }
+
+  /** @returns whether a call was answered */
+  async #runCalls(taken: readonly WaitingCall[]): Promise<boolean> {
+    const [view, covered] = await this.#parts.loader.read(taken, this.#turnMs);
+    const running: WaitingCall[] = [];
+    for (const one of covered) {
+      if (view.loaded.get(one.id)?.turn === 'other') this.#awaitTurn(one);
+      else if (!one.request.isSettled) running.push(one);
+    }
+    if (running.length === 0) return false;
+    for (const { request } of running) request.awaits = 'commit';
+    const { logged, stored, lost, refused } = await this.#run(
+      view,
+      running.map(({ call }) => call),
+    );
+    logged.forEach((call, at) => {
+      const one = running[at] as WaitingCall;
+      if (refused.has(one.id)) one.request.reject(notOnRows('send, which a due timer of this actor calls,'));
+      else if (lost.has(one.id)) this.#awaitTurn(one);
+      else
+        one.request.resolve(() =>
+          call[0] === actorCommandKind.call
+            ? outcomeOf(stored, call)
+            : keyedOutcomeOf(stored, view.keys, call),
+        );
+    });
+    return running.some(({ id }) => !lost.has(id));
+  }
+
+  /** It goes to the end of the queue, so that a contested actor holds up no other. */
+  #awaitTurn(call: WaitingCall): void {
+    call.request.awaits = 'turn';
+    if (this.#calls.delete(call)) this.#calls.add(call);
+  }
+
+  /** @returns whether a wake is done, or has changed its actor */
+  async #runWakes(ids: readonly string[]): Promise<boolean> {
+    const [view, covered] = await this.#parts.loader.read(
+      ids.map((id) => ({ id })),
+      this.#turnMs,
+    );
+    for (const { id } of covered) this.#wakes.delete(id);
+    const { stored, lost } = await this.#run(view, []);
+    for (const { id, turn } of view.loaded.values())
+      if (turn === 'other' || lost.has(id)) this.#wakes.add(id);
+    return stored.includes(true) || covered.some(({ id }) => !this.#wakes.has(id));
+  }
+
+  async #run(view: View, calls: readonly AnyCall[]): Promise<RoundResult> {
+    const result = await this.#parts.runner.run(view, calls, this.#turnMs);
+    const { nowMs, isAgreed } = view.wall;
+    for (const { id, actor } of view.ready)
+      if (isAgreed && dueTimeOf(actor) <= nowMs && !view.left.has(id)) this.#wakes.add(id);
+    this.#parts.onRound(view);
+    return result;
+  }
+}
+
+function within(min: number, max: number, value: number): number {
+  return Math.min(max, Math.max(min, value));
+}

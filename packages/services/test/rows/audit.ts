@@ -1,0 +1,196 @@
+/** Paced calls and reads at three instances, while a seed chooses what happens to them and to the database. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Random, seededRandom } from '@quorate/core';
+import type { Address } from '../../../consensus/test/platform/stores/postgres/address.ts';
+import { type Operation, type Tally, violationsOf } from './audit-verdict.ts';
+import { Child } from './child.ts';
+import { breaksIn, makeSynchronous, onRows, patient, type RealPostgres, Site, times, until } from './site.ts';
+
+export const allFaults = ['kill', 'freeze', 'cut', 'lose answers', 'crash', 'promote'] as const;
+type Fault = (typeof allFaults)[number];
+
+export interface AuditPlan {
+  readonly seed: number;
+  /** Every fault happens at least once, however short this is. */
+  readonly seconds: number;
+  readonly faults: readonly Fault[];
+  /** SQL that plants a bug. */
+  readonly plant?: string;
+}
+
+const tallyModule = new URL('./modules/tally.mjs', import.meta.url);
+const [instances, callers, pauseMsMax] = [3, 4, 400];
+/** The actors change, so that their lists stay short. */
+const tokensPerGeneration = 400;
+const refusals = ['ERR_NO_QUORUM', 'ERR_OVERLOADED'];
+
+class Audit {
+  readonly histories = new Map<string, Operation[]>();
+  readonly violations: string[] = [];
+  readonly counts: Record<string, number> = {};
+  isOver = false;
+  primary: RealPostgres;
+  readonly #site: Site;
+  readonly #address: Address;
+  readonly #children: Child[] = [];
+  #standby: RealPostgres | undefined;
+  #tokens = 0;
+
+  constructor(site: Site, primary: RealPostgres, address: Address) {
+    this.#site = site;
+    this.primary = primary;
+    this.#address = address;
+  }
+
+  async addStandby(): Promise<void> {
+    this.#standby = this.#site.own(await this.primary.startStandby());
+    await makeSynchronous(this.primary);
+  }
+
+  async launch(at: number): Promise<void> {
+    const child = this.#site.own(new Child(onRows(this.#address), tallyModule));
+    await child.ready;
+    this.#children[at] = child;
+  }
+
+  /** Two operations on one actor begin together, so that a light load has conflicts too. */
+  async keepCalling(random: Random): Promise<void> {
+    for (; !this.isOver; await sleep(random.below(pauseMsMax))) {
+      const id = `${Math.floor(this.#tokens / tokensPerGeneration)}/${random.below(4)}`;
+      await times(2, () => (random.chance(0.3) ? this.#read(id, random) : this.#add(id, random)));
+    }
+  }
+
+  async inflict(fault: Fault, random: Random): Promise<void> {
+    const at = random.below(instances);
+    const child = this.#children[at] as Child;
+    this.#count(fault);
+    if (fault === 'kill') await child[Symbol.asyncDispose]().then(() => this.launch(at));
+    else if (fault === 'freeze') {
+      child.signal('SIGSTOP');
+      await sleep(random.below(random.chance(0.2) ? 12_000 : 3_000));
+      child.signal('SIGCONT');
+    } else if (fault === 'crash') await this.primary.restart();
+    else if (fault === 'promote') await this.#promote();
+    else
+      for (let left = 5; left > 0; left--) {
+        if (fault === 'cut') this.#address.leadTo(this.primary);
+        else this.#address.loseAnswerTo('"state"');
+        await sleep(random.below(600));
+      }
+    // Every instance has to serve again, and then the load gets some time.
+    await Promise.all(this.#children.map((one) => one.ask('call', 'probe', patient, 'look')));
+    await sleep(500 + random.below(2_000));
+  }
+
+  async judge(): Promise<void> {
+    for (const [id, history] of this.histories) {
+      const final = await this.#children[0]?.ask<Tally | undefined>('get', id, patient);
+      for (const line of violationsOf(history, final ?? { tokens: [], waiting: [], passed: [] }))
+        this.violations.push(`${id}: ${line}`);
+    }
+    if ((await breaksIn(this.primary)) > 0) this.violations.push('a break was recorded');
+  }
+
+  /** The instances reach the new primary once it has a synchronous standby of its own. */
+  async #promote(): Promise<void> {
+    await this.primary.stop();
+    this.primary = this.#standby as RealPostgres;
+    await this.primary.promote();
+    await this.addStandby();
+    this.#address.leadTo(this.primary);
+  }
+
+  /** A call with a key is repeated until it succeeds, and sometimes beyond that. */
+  async #add(id: string, random: Random): Promise<void> {
+    const [token, beganAtMs, hasKey] = [++this.#tokens, performance.now(), random.chance(0.4)];
+    const options = {
+      timeoutMs: random.chance(0.5) ? 1_000 : 15_000,
+      ...(hasKey && { idempotencyKey: `${token}` }),
+    };
+    for (let isDone = false; !isDone; ) {
+      try {
+        const length = await this.#any(random).ask<number>('call', id, options, 'add', token);
+        this.#record(id, { kind: 'add', outcome: 'acknowledged', token, length, beganAtMs });
+        isDone = !hasKey || random.chance(0.8);
+      } catch (error) {
+        const outcome = this.#isRefusal(error) && !hasKey ? 'refused' : 'unknown';
+        this.#record(id, { kind: 'add', outcome, token, beganAtMs });
+        isDone = !hasKey || this.isOver;
+        await sleep(50);
+      }
+    }
+  }
+
+  async #read(id: string, random: Random): Promise<void> {
+    const [child, beganAtMs] = [this.#any(random), performance.now()];
+    try {
+      const state = await (random.chance(0.5)
+        ? child.ask<Tally | undefined>('get', id, {})
+        : child.ask<Tally>('call', id, {}, 'look'));
+      const { tokens = [] } = state ?? {};
+      this.#record(id, {
+        kind: 'read',
+        outcome: 'acknowledged',
+        token: tokens.at(-1),
+        length: tokens.length,
+        beganAtMs,
+      });
+    } catch (error) {
+      this.#count(`read ${this.#isRefusal(error) ? 'refused' : 'unknown'}`);
+    }
+  }
+
+  #isRefusal(error: unknown): boolean {
+    const { code, message } = error as { code: string; message: string };
+    if (![...refusals, 'ERR_OUTCOME_UNKNOWN'].includes(code)) this.violations.push(`${code}: ${message}`);
+    return refusals.includes(code);
+  }
+
+  #any(random: Random): Child {
+    return this.#children[random.below(instances)] as Child;
+  }
+
+  #record(id: string, operation: Omit<Operation, 'endedAtMs'>): void {
+    const history = this.histories.get(id) ?? [];
+    history.push({ ...operation, endedAtMs: performance.now() });
+    this.histories.set(id, history);
+    this.#count(`${operation.kind} ${operation.outcome}`);
+  }
+
+  #count(what: string): void {
+    this.counts[what] = (this.counts[what] ?? 0) + 1;
+  }
+}
+
+export async function audit({
+  seed,
+  seconds,
+  faults,
+  plant,
+}: AuditPlan): Promise<Pick<Audit, 'violations' | 'counts'>> {
+  await using site = new Site();
+  const random = seededRandom(seed);
+  const first = await site.server();
+  await first.set('wal_retrieve_retry_interval', '200');
+  const run = new Audit(site, first, await site.address(first));
+  if (faults.includes('promote')) await run.addStandby();
+  await times(instances, (at) => run.launch(at));
+  if (plant !== undefined) await first.sql(plant);
+  const load = times(callers, (at) => run.keepCalling(random.fork(`caller ${at}`)));
+  const endMs = performance.now() + 1_000 * seconds;
+  try {
+    do {
+      for (const left = [...faults]; left.length > 0; )
+        await run.inflict(left.splice(random.below(left.length), 1)[0] as Fault, random);
+    } while (performance.now() < endMs && run.violations.length === 0);
+  } finally {
+    run.isOver = true;
+    await load;
+  }
+  // A read would run the timers that the polls have missed.
+  if (plant === undefined)
+    await until(run.primary, "count(*) = 0 FROM quorate.actor_states WHERE timers <> ''");
+  await run.judge();
+  return run;
+}

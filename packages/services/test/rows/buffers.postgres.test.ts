@@ -1,0 +1,108 @@
+/** A session keeps the plans that it has made for tiny tables. They must still read only a few pages of large ones. */
+import { expect, test } from 'vitest';
+import { onRows, patient, Site } from './site.ts';
+
+const [few, many] = [50, 50_000];
+const nowMs = 2e12;
+
+/** Actors with keys and wakes in the future, the commits of retired writers, and the rows of other prefixes. */
+const fill = (kind: number, home: number, from: number, to: number): string =>
+  [
+    `states SELECT 1, 1, 1, ${kind}, 0, n::text::bytea, '', repeat('x', 100)::bytea`,
+    `keys SELECT ${nowMs + 60_000} + n, ${kind}, n::text::bytea, 'key', 'answer'`,
+    `wakes SELECT ${nowMs + 60_000} + n, ${kind}, n::text::bytea`,
+    `commits SELECT ${home}, 'gone' || n, 1, '', 0, NULL, now(), now()`,
+    `kinds SELECT 'other', n, 10 + n`,
+    `defaults SELECT 10 + n, 0, '', 1, ''`,
+    `writers SELECT 10 + n, 'other'`,
+    `turns SELECT 10 + n, '', 'other', now(), now()`,
+  ]
+    .map((rows) => `INSERT INTO quorate.actor_${rows} FROM generate_series(${from}, ${to}) n`)
+    .join(';');
+
+test.each(['without', 'with'])(
+  'each routine reads few buffers after its tables have grown a thousandfold, %s statistics',
+  async (statistics) => {
+    await using site = new Site();
+    const server = await site.server('autovacuum=off', 'fsync=off');
+    const app = await site.app(onRows(server));
+    await app.actors.at('ada', patient).charge();
+    await app.cluster.stop();
+    const session = await site.session(server);
+    const first = async (text: string, ...values: unknown[]) =>
+      (await session.query({ text, values, rowMode: 'array' })).rows[0]?.[0];
+    const { cluster, kind } = await first(
+      "SELECT to_json(k) FROM quorate.actor_kinds k WHERE name = 'account'",
+    );
+    const { pass, home } = await first("SELECT quorate.actor_check_1('/app', $1, '[]')", cluster);
+    const seen = await first('SELECT quorate.actor_counts_1($1)', home);
+    // A commit with this number also tidies up.
+    const caller = { prefix: '/app', cluster, home, pass, seen, writer: 'me', number: 64 };
+    const serve = (routine: string, request: object) =>
+      [
+        "quorate.actor_serve_1($1, $2, $3, 'bytes')",
+        routine,
+        caller,
+        { kind, turnMs: 500, ...request },
+      ] as const;
+    const wanted = [{ id: '9' }, { id: '9', key: 'key' }, { id: 'none' }, { id: 'none', key: 'key' }];
+    const change = (id: string, base: number, isRemoved = false) => ({
+      id,
+      base,
+      tag: 2,
+      migrations: 0,
+      state: [0, 5],
+      isRemoved,
+    });
+    const routines = {
+      check: ["quorate.actor_check_1('/app', $1, $2)", cluster, JSON.stringify(seen)],
+      warm: ['quorate.actor_warm_1($1, $2)', kind, JSON.stringify([...wanted, { id: '9', isWake: true }])],
+      confirm: serve('confirm', {}),
+      find: serve('find', { name: 'account' }),
+      register: serve('commit', { register: 'new' }),
+      read: serve('read', { wanted, defaultsVersion: '' }),
+      load: serve('load', { wanted, defaultsVersion: '' }),
+      list: serve('list', { from: '9', until: '90' }),
+      poll: serve('poll', {
+        nowMs: nowMs + 60_003,
+        kinds: [{ kind, wakesFromMs: 0, keysFromMs: 0, yields: false }],
+      }),
+      commit: serve('commit', {
+        version: 2,
+        agreedMs: nowMs,
+        defaults: [{ migrations: 0, field: 'new', value: [0, 5] }],
+        changes: [change('9', 1), change('8', 1, true), change('7', 99), change('new', 0)],
+        keys: [{ id: '9', key: 'new', expires: nowMs, answer: [0, 5] }],
+        wakes: [
+          { id: '9', due: nowMs },
+          { id: '8', due: null },
+        ],
+        passed: ['9'],
+        held: ['6'],
+      }),
+    };
+    const count = async (): Promise<Map<string, number>> => {
+      const buffers = new Map<string, number>();
+      for (const [name, [call, ...values]] of Object.entries(routines)) {
+        await session.query(
+          `BEGIN ISOLATION LEVEL READ COMMITTED; INSERT INTO quorate.actor_turns VALUES (${kind}, '9', 'rival', now(), now() + '5 s')`,
+        );
+        const [{ Plan }] = await first(`EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) SELECT ${call}`, ...values);
+        await session.query('ROLLBACK');
+        buffers.set(name, Plan['Shared Hit Blocks'] + Plan['Shared Read Blocks']);
+      }
+      return buffers;
+    };
+    await server.sql(fill(kind, home, 1, few), statistics === 'with' ? 'VACUUM ANALYZE' : 'SELECT');
+    await count();
+    const small = await count();
+    await server.sql(fill(kind, home, few + 1, many));
+    // Each index has grown from one level to three. A scan of the smallest would read about 200 pages.
+    for (const [name, buffers] of await count()) {
+      const before = small.get(name) as number;
+      expect
+        .soft(buffers, `${name}, which read ${before} at first`)
+        .toBeLessThan(before + Math.min(2.5 * before, 150));
+    }
+  },
+);

@@ -1,0 +1,160 @@
+/** What rows refuse, and what bounds their use of the database. */
+import { join } from 'node:path';
+import { Cluster } from '@quorate/consensus';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import {
+  breaksIn,
+  type Carts,
+  cartModule,
+  eventually,
+  onRows,
+  open,
+  patient,
+  type RealPostgres,
+  Site,
+  times,
+  until,
+} from './site.ts';
+
+const shared = new Site();
+let server: RealPostgres;
+beforeAll(async () => {
+  server = await shared.server('log_statement=all', 'log_parameter_max_length=0');
+});
+afterAll(() => shared[Symbol.asyncDispose]());
+
+const refusal = (feature: string) => new RegExp(`${feature}.* cannot be used while actors are kept in rows`);
+
+describe.concurrent('actors in rows', () => {
+  test('what only the log has fails with its name, and changes nothing', async () => {
+    await using site = new Site();
+    const postgres = onRows(server, server.newPrefix());
+    const { cluster, actors, warnings } = await site.app(postgres);
+    const ada = actors.at('ada', patient);
+    await ada.charge();
+    await expect(ada.pay()).rejects.toThrow(refusal('send'));
+    await ada.set('post', 0);
+    await eventually(() => expect(warnings.join()).toMatch(refusal('the timer "post".*send')));
+    await expect(ada.charge()).rejects.toThrow(refusal('send'));
+    await expect(actors.read('ada', {}, patient)).rejects.toThrow(refusal('read'));
+    await expect(actors.pending('ada', patient)).rejects.toThrow(refusal('pending'));
+    await expect(async () => {
+      for await (const state of actors.watch('ada')) expect(state?.owed).toBe(1);
+    }).rejects.toThrow(refusal('watch'));
+    await expect(cluster.openGroup('account', { stateMachine: 'account' })).rejects.toThrow(
+      refusal('openGroup'),
+    );
+    await expect(cluster.removeGroup('account')).rejects.toThrow('are kept in rows');
+    const folder = join(server.folder, 'backup');
+    await expect(cluster.backup(folder, { close: true })).rejects.toThrow(refusal('backup'));
+    await expect(
+      Cluster.backup(folder, { postgres: { url: server.url, prefix: postgres.prefix as string } }),
+    ).rejects.toThrow(refusal('backup'));
+    await expect(Cluster.restore(folder, { postgres })).rejects.toThrow(refusal('restore'));
+    expect([(await actors.get('ada', patient))?.owed, await actors.get('other', patient)]).toEqual([
+      1,
+      undefined,
+    ]);
+    await expect(site.app(postgres, cartModule('collecting'))).rejects.toThrow(refusal('collections'));
+    await expect(site.app(postgres, cartModule('enqueuing'))).rejects.toThrow(refusal('tasks'));
+  });
+
+  test('a wrong option, and a definition that gains or drops its version, serve no empty actors', async () => {
+    await using site = new Site();
+    const [ofRows, ofLog] = [server.newPrefix(), server.newPrefix()];
+    const [plain, versioned] = [cartModule('first'), cartModule('versioned')];
+    const before = await site.app<Carts>(onRows(server, ofRows), plain, {
+      stateMachines: { account: plain, old: versioned },
+    });
+    await before.actors.at('ada', patient).add();
+    expect(
+      await (await open<Carts>(before.cluster, versioned, patient, 'old')).at('ada', patient).add(),
+    ).toBe(1);
+    await before.cluster.stop();
+    await site.start(ofLog);
+    await expect(site.start(ofRows)).rejects.toThrow("set storage.postgres.actors to 'rows'");
+    await expect(site.start(onRows(server, ofLog))).rejects.toThrow('omit storage.postgres.actors');
+    await expect(site.start(onRows(server, { connectionsMax: 1 }))).rejects.toThrow('at least 2');
+    const { cluster } = await site.start(onRows(server, ofRows), plain, {
+      stateMachines: { account: versioned, old: plain },
+    });
+    await expect(open(cluster, versioned)).rejects.toThrow('has gained a version');
+    await expect(open(cluster, plain, patient, 'old')).rejects.toThrow('is a group in the log');
+    const apart = await site.app<Carts>(onRows(server, server.newPrefix()), plain);
+    expect(await apart.actors.get('ada', patient)).toBeUndefined();
+  });
+
+  test('a full disk fails a call at once, and no statement holds an id or a name', async () => {
+    await using site = new Site();
+    const { actors } = await site.app(onRows(server, { schema: 'full' }));
+    const secret = actors.at('secret', { ...patient, idempotencyKey: 'secret' });
+    await secret.charge();
+    await server.sql(`CREATE FUNCTION no_room() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
+      CREATE TRIGGER no_room BEFORE UPDATE ON "full".actor_states FOR EACH ROW EXECUTE FUNCTION no_room()`);
+    await expect(actors.at('secret', patient).charge()).rejects.toMatchObject({ code: 'ERR_DISK_FULL' });
+    expect([await secret.charge(), (await actors.get('secret', patient))?.owed]).toEqual([1, 1]);
+    await server.sql('DROP FUNCTION no_room CASCADE');
+    expect(await actors.at('secret', patient).charge()).toBe(2);
+    expect(server.log.join()).toContain('actor_exchange_1($1');
+    expect(server.log.filter((line) => /secret|736563726574|account/.test(line))).toEqual([]);
+  });
+
+  test('late loads use further connections up to the option, idle ones close, and refused ones fail nothing', async () => {
+    await using site = new Site();
+    const own = await site.server();
+    const { actors, warnings } = await site.app(onRows(own, { connectionsMax: 5 }));
+    const connections = "count(*) FROM pg_stat_activity WHERE usename = 'shop'";
+    const chargeAll = () => times(64, (n) => actors.at(`${n}`, patient).charge());
+    // A policy stands for a slow disk.
+    await chargeAll();
+    await own.sql(`ALTER TABLE quorate.actor_states ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+      CREATE POLICY slow ON quorate.actor_states USING (pg_sleep(0.002)::text = '')`);
+    await chargeAll();
+    await until(own, `5 = ${connections}`);
+    await until(own, `2 = ${connections}`);
+    await own.sql('ALTER ROLE shop CONNECTION LIMIT 2');
+    expect(await chargeAll()).toEqual(Array(64).fill(3));
+    await eventually(() => expect(own.log.join()).toContain('too many connections'));
+    expect(warnings.filter((line) => line.includes('connection'))).toEqual([]);
+  });
+
+  test('commits are trimmed, and a quiet writer leaves the list without a break', async () => {
+    await using site = new Site();
+    const own = await site.server();
+    const address = await site.address(own);
+    const [quiet, busy] = await Promise.all([site.app(onRows(address)), site.app(onRows(own))]);
+    const work = async (): Promise<void> => {
+      for (let left = 130; left > 0; left--) await busy.actors.at('ada', patient).time();
+    };
+    await quiet.actors.at('ada', patient).charge();
+    address.leadTo(undefined);
+    await own.sql("UPDATE quorate.actor_commits SET made = made - interval '8 days'");
+    await work();
+    expect(
+      await own.sql(
+        'SELECT count(*) FROM quorate.actor_writers',
+        'SELECT count(*) < 75 FROM quorate.actor_commits',
+      ),
+    ).toBe('1\nt');
+    address.leadTo(own);
+    expect((await quiet.actors.get('ada', patient))?.owed).toBe(1);
+    await own.sql("UPDATE quorate.actor_commits SET retired = retired - interval '8 days'");
+    await work();
+    expect(await own.sql('SELECT count(retired) FROM quorate.actor_commits')).toBe('0');
+    expect([await quiet.actors.at('ada', patient).charge(), await breaksIn(own)]).toEqual([2, 0]);
+  });
+
+  test('polls work off many timers and keys, and the claims of an instance that has ended', async () => {
+    await using site = new Site();
+    const { actors } = await site.app(onRows(server, { schema: 'polled' }));
+    await times(1_500, (n) => actors.at(`${n}`, { ...patient, idempotencyKey: 'once' }).set('vanish', 3_000));
+    // One claim is from before the clocks were set back. The keys are as if the clocks had not agreed.
+    await server.sql(
+      "UPDATE polled.actor_wakes SET claimer = 'ended', due = due + CASE id WHEN '1499' THEN 86400000 ELSE 0 END WHERE id IN ('1498', '1499')",
+      'UPDATE polled.actor_keys SET expires = -1 WHERE expires > 0',
+    );
+    for (const table of ['states', 'wakes', 'keys'])
+      await until(server, `count(*) = 0 FROM polled.actor_${table} WHERE id <> ''`);
+    expect(await actors.get('1499', patient)).toBeUndefined();
+  });
+});

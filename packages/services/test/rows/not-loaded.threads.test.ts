@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+
+/** The built code that these modules load by their static imports. */
+function codeOf(...paths: string[]): string {
+  const urls = new Set(paths.map((path) => new URL(`../../../${path}.js`, import.meta.url).href));
+  let code = '';
+  for (const url of urls) {
+    const text = readFileSync(new URL(url), 'utf8');
+    for (const [, path = ''] of text.matchAll(/^(?:import|export) (?:.* from )?["'](\.[^"']+)["'];/gm))
+      urls.add(new URL(path, url).href);
+    code += text;
+  }
+  return code;
+}
+
+test('an app without rows loads none of their code', () => {
+  const marks = ['actor_states', 'connectionsDefault', 'RoundQueue', 'namesOfLog'];
+  const marksIn = (code: string) => marks.filter((mark) => code.includes(mark));
+  expect(
+    marksIn(codeOf('consensus/dist/index', 'services/dist/index', 'consensus/dist/store/node/engine-actor')),
+  ).toEqual([]);
+  expect(
+    marksIn(
+      codeOf(
+        'consensus/dist/store/rows/node-rows',
+        'services/dist/actors/rows/home',
+        'consensus/dist/cluster/hosts/store/row-client',
+      ),
+    ),
+  ).toEqual(marks);
+});
