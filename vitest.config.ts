@@ -11,8 +11,8 @@
  * it at the lowest priority. The files of `waiting` mostly wait for elections and leases, so two run at a time.
  *
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a second or two says
- * `@module-tag slow` in its first line, and `npm run test:all` runs it too. CI runs all of them, except the bench's
- * measurements, which also say `@module-tag measurement`.
+ * `@module-tag slow` in its first line, and `npm run test:all` runs it too. CI runs all of them, except the files and
+ * cases with the tag `nightly`, which have a part of their own.
  *
  * Files named `*.browser.test.ts` need Chromium installed. Only `npm run test:browser` runs them.
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
@@ -44,8 +44,9 @@ function filesWhere(holds: (text: string) => boolean): string[] {
   return testFiles.filter((file) => holds(readFileSync(join(root, file), 'utf8')));
 }
 
-/** The files that a filter on `slow` skips. Vitest would import each of them first, which takes a minute in all. */
+/** The files that a filter on `slow` or `nightly` skips. Vitest would import each of them first, which takes a minute in all. */
 function filteredOut(): string[] {
+  if (process.argv.includes('--tags-filter=nightly')) return filesWhere((text) => !text.includes('nightly'));
   const filter = process.argv.find((argument) => /^--tags-filter=!?slow$/.test(argument));
   if (filter === undefined) return [];
   return filesWhere((text) =>
@@ -122,7 +123,7 @@ const skipped = [
   '**/node_modules/**',
   '**/dist/**',
   ...filteredOut(),
-  ...(isInCi ? filesWhere((text) => text.includes('@module-tag measurement')) : []),
+  ...(isInCi ? filesWhere((text) => text.includes('@module-tag nightly')) : []),
 ];
 
 function onSources(
@@ -187,7 +188,7 @@ function onBuild(
 
 const tags = [
   { name: 'slow', description: 'Takes longer than two seconds; `npm test` leaves it out.' },
-  { name: 'measurement', description: 'Runs a measurement of the bench; `--mode=ci` leaves it out.' },
+  { name: 'nightly', description: 'Is slow and guards no data; `--mode=ci` leaves it out.', skip: isInCi },
   { name: 'long', description: 'On PostgreSQL, protects no data beyond the other tests; CI leaves it out.' },
 ];
 

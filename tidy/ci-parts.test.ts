@@ -31,6 +31,11 @@ describe.runIf(process.platform === 'linux')('the parts of CI', () => {
     expect(names).toEqual(['threads-2', 'sim', 'unit-1', 'unit-2']);
   });
 
+  test('include the nightly one only if it is named', () => {
+    expect(listed().filter((line) => line.startsWith('nightly'))).toEqual([]);
+    expect(listed('nightly')).toEqual([expect.stringContaining('--tags-filter=nightly')]);
+  });
+
   test('reject an unknown name, instead of passing without a test', () => {
     const { status, stderr } = spawnSync(run, ['lint', 'thread'], { encoding: 'utf8' });
     expect([status, stderr]).toEqual([2, expect.stringMatching(/no part thread\..*threads-1/s)]);

@@ -80,7 +80,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: ['verify', 'test:install', 'test:network', 'soak']
+        command: ['.ci/run nightly', 'npm run verify', 'npm run test:install', 'npm run test:network', 'npm run soak']
     runs-on: ubuntu-latest
     timeout-minutes: 180
     env:
@@ -97,7 +97,7 @@ jobs:
       - name: Use the npm that package.json names
         run: npm install --global "$(node -p 'require("./package.json").packageManager')"
       - name: Allow the user namespaces that the network tests create
-        if: matrix.script == 'test:network'
+        if: matrix.command == 'npm run test:network'
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci --ignore-scripts
-      - run: npm run ${{ matrix.script }}
+      - run: ${{ matrix.command }}

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The example prints what its page shows. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The photo store, as its page uses it. */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

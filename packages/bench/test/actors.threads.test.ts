@@ -1,5 +1,5 @@
 // @module-tag slow
-// @module-tag measurement
+// @module-tag nightly
 /** `actors` from the command line, with the real libraries. */
 import { expect, test } from 'vitest';
 import type { ActorsResult } from '../src/actors/result.ts';

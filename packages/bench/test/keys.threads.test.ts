@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag measurement
 /** `quorate-bench keys` on real threads. */
 import { expect, test } from 'vitest';
 import { cleanExit, startBench } from './start-bench.ts';

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag measurement
 /** `quorate-bench link` on real processes. Only lower bounds are checked, because they hold on a busy machine too. */
 import { expect, test } from 'vitest';
 import type { LinkResult } from '../src/link/measure-link.ts';

@@ -50,7 +50,9 @@ test('run names its rows and histories after the protocol, and compare finds the
   expect(compared.stdout).toMatch(/raft.*mine/);
 });
 
-test('the command that repeats a failed seed has the module, and the name is escaped', async () => {
+test('the command that repeats a failed seed has the module, and the name is escaped', {
+  tags: 'nightly',
+}, async () => {
   const path = ownProtocol('mi\u001b[2Jne');
   const { exit, stdout } = await bench(
     `sim --seeds 20 --threads 1 --no-shrink --plant reply-before-persist --algorithm ${path}`,

@@ -1,4 +1,3 @@
-// @module-tag long
 /** `quorate-bench postgres` starts its own server, and measures both systems. */
 import { expect, test } from 'vitest';
 import { measurePostgres } from '../dist/postgres/measure-postgres.js';

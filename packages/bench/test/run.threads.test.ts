@@ -64,7 +64,7 @@ test('members in processes of their own survive SIGKILL and a partition', () => 
   expect(run('run', '--faults', 'process-kill').stderr).toContain('--processes');
 });
 
-test('members in processes of their own load a protocol from its module', () => {
+test('members in processes of their own load a protocol from its module', { tags: 'nightly' }, () => {
   const load = ['--algorithm', 'omni-paxos', '--clients', '8', '--warm-up', '0s', '--duration', '500ms'];
   expect(run('run', '--processes', '3', ...load, '--json', path('module.json'))).toMatchObject({ status: 0 });
   expect(readJson('module.json').runs).toMatchObject([
@@ -210,7 +210,7 @@ test('what cannot be judged is not called good, and the figures say that nothing
   expect(readJson('blind.json').runs[0]).not.toHaveProperty('recordingMicrosecondsPerOperation');
 });
 
-test('the limit stands beside the runs, with the share of it that each reached', () => {
+test('the limit stands beside the runs, with the share of it that each reached', { tags: 'nightly' }, () => {
   const args = ['--algorithm', 'raft', '--clients', '4', ...brief, '--reads', '0'];
   const { status, stdout } = run('run', ...args, '--no-verify', '--limit', '--json', path('limit.json'));
   expect(status).toBe(0);
@@ -227,7 +227,7 @@ test('the limit stands beside the runs, with the share of it that each reached',
   expect(stdout).toContain('of limit');
 });
 
-test('an open loop issues at the rate that was asked for', () => {
+test('an open loop issues at the rate that was asked for', { tags: 'nightly' }, () => {
   const args = ['--algorithm', 'multi-paxos', '--storage', 'memory', '--rate', '500', '--duration', '2s'];
   expect(run('run', ...args, '--warm-up', '500ms', '--json', path('rate.json')).status).toBe(0);
   const measured = readJson('rate.json').runs[0] ?? never();

@@ -1,5 +1,5 @@
 // @module-tag slow
-// @module-tag measurement
+// @module-tag nightly
 /** The workloads over several shards from the command line, on real threads and a real disk. */
 import { expect, test } from 'vitest';
 import { renderReport } from '../dist/index.js';

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag measurement
 /** `quorate-bench shared` on real processes. */
 import { expect, test } from 'vitest';
 import type { GuestLoad, Takeovers } from '../src/sharing/measure-sharing.ts';

@@ -46,25 +46,24 @@ test(
   timeoutMs,
 );
 
-test(
-  'tells the strikes of every kind, what they did, the changes of epoch and the reads of every level',
-  () => {
-    const folder = mkdtempSync(join(tmpdir(), 'quorate-sim-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const file = join(folder, 'result.json');
-    const asked = ['--algorithm', 'raft', '--seeds', '4', '--seed', '1', '--operations', '100'];
-    const { status, stdout } = bench(['sim', ...asked, '--threads', '1', '--json', file]);
-    expect(status).toBe(0);
-    const [result] = JSON.parse(readFileSync(file, 'utf8')).results;
-    for (const kind of strikeKinds) expect(stdout).toContain(`${result.strikes[kind]} ${kind}`);
-    const { made, swaps } = result.orders;
-    expect(stdout).toContain(`epochs: ${made} changes, ${swaps} of the algorithm`);
-    expect(stdout).toContain(
-      `${result.faults.staleTimers} stale timers, ${result.faults.driftingClocks} drifting`,
-    );
-  },
-  timeoutMs,
-);
+test('tells the strikes of every kind, what they did, the changes of epoch and the reads of every level', {
+  tags: 'nightly',
+  timeout: timeoutMs,
+}, () => {
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-sim-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'result.json');
+  const asked = ['--algorithm', 'raft', '--seeds', '4', '--seed', '1', '--operations', '100'];
+  const { status, stdout } = bench(['sim', ...asked, '--threads', '1', '--json', file]);
+  expect(status).toBe(0);
+  const [result] = JSON.parse(readFileSync(file, 'utf8')).results;
+  for (const kind of strikeKinds) expect(stdout).toContain(`${result.strikes[kind]} ${kind}`);
+  const { made, swaps } = result.orders;
+  expect(stdout).toContain(`epochs: ${made} changes, ${swaps} of the algorithm`);
+  expect(stdout).toContain(
+    `${result.faults.staleTimers} stale timers, ${result.faults.driftingClocks} drifting`,
+  );
+});
 
 test(
   'of many seeds, one that fails is told when it is known, with its command, and the others still run',
@@ -98,19 +97,16 @@ test(
   timeoutMs,
 );
 
-test(
-  '--lifecycle simulates an app and its operator, with the algorithm of the seed or a variant',
-  () => {
-    const asked = ['sim', '--lifecycle', '--seeds', '1', '--seed', '26'];
-    const { status, stdout } = bench(asked);
-    expect(stdout).toMatch(
-      /lifecycle: 1 of 1 seeds passed \(from seed 26\)\s+[1-9]\d* commands acknowledged/,
-    );
-    expect(status).toBe(0);
-    expect(bench([...asked, '--algorithm', 'raft:in-flight=2'])).toMatchObject({
-      status: 0,
-      stdout: expect.stringMatching(/raft:in-flight=2: 1 of 1 seeds passed[\s\S]*1 of the seeds ran on etcd/),
-    });
-  },
-  timeoutMs,
-);
+test('--lifecycle simulates an app and its operator, with the algorithm of the seed or a variant', {
+  tags: 'nightly',
+  timeout: timeoutMs,
+}, () => {
+  const asked = ['sim', '--lifecycle', '--seeds', '1', '--seed', '26'];
+  const { status, stdout } = bench(asked);
+  expect(stdout).toMatch(/lifecycle: 1 of 1 seeds passed \(from seed 26\)\s+[1-9]\d* commands acknowledged/);
+  expect(status).toBe(0);
+  expect(bench([...asked, '--algorithm', 'raft:in-flight=2'])).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/raft:in-flight=2: 1 of 1 seeds passed[\s\S]*1 of the seeds ran on etcd/),
+  });
+});

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 import { expect, test } from 'vitest';
 import { compareResults } from '../src/compare/comparison.ts';
 import { comparisonCsv, runsCsv } from '../src/csv.ts';

@@ -1,5 +1,5 @@
 // @module-tag slow
-// @module-tag measurement
+// @module-tag nightly
 /** Both parts of `quorate-bench sql`, at sizes that are too small for the figures to mean anything. */
 import { expect, test } from 'vitest';
 import { cleanExit, startBench } from './start-bench.ts';

@@ -1,5 +1,5 @@
 // @module-tag slow
-// @module-tag measurement
+// @module-tag nightly
 /** Swaps from the command line, on real threads and a real disk. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Each key of a variant changes what it names. Simulated time makes the figures exact. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

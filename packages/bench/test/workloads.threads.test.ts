@@ -1,5 +1,5 @@
 // @module-tag slow
-// @module-tag measurement
+// @module-tag nightly
 /** The workloads of the services from the command line, on real threads and a real disk. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

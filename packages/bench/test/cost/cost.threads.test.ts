@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** `quorate-bench cost` on real threads. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 // @module-tag slow
-// @module-tag measurement
+// @module-tag nightly
 import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { measureLimit } from '@quorate/bench';

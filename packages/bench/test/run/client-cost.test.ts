@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The bench must not measure itself: its client costs hardly more than a loop that does nothing but call. */
 import { assert, expect, test } from 'vitest';
 import { planRuns, type RunPlan, settingsOf } from '../../src/run/plan.ts';
