@@ -21,6 +21,7 @@ import type { Actor } from '../replicated/actor-table.ts';
 import type { Failure, LoggedCall, LoggedKeyedCall } from '../replicated/effects.ts';
 import type { KnownKeys } from '../replicated/key-rules.ts';
 import { errorBody, repliesTo } from '../replicated/message-queue.ts';
+import { nameOfKey } from '../replicated/pages/idempotency-keys.ts';
 import type { Outcome } from '../replicated/turn.ts';
 import { addsData, removesData, retryOf, timerFailure } from '../replicated/turn-runner.ts';
 import type { Run } from '../thread/ban-list.ts';
@@ -66,6 +67,8 @@ export class EntryTurns {
   readonly #parts: EntryParts;
   readonly #requireRoomFor: Proposing['requireRoomFor'];
   readonly #hasRivals: boolean;
+  /** How many calls have failed with each idempotency key, by `nameOfKey`. */
+  #failures: Map<string, number> | undefined;
 
   constructor(
     parts: EntryParts,
@@ -122,6 +125,11 @@ export class EntryTurns {
     failure: Failure | null = null,
   ): void {
     this.draft.bytes += callBytes + bytesOf(id) + bytesOf(key) + bytesOf(fingerprint);
+    if (failure !== null) {
+      const name = nameOfKey(id, key);
+      this.#failures ??= new Map();
+      this.#failures.set(name, (this.#failures.get(name) ?? 0) + 1);
+    }
     const change = this.draft.use(drafted);
     this.logged[number] = [
       actorCommandKind.loggedKeyedCall,
@@ -184,6 +192,11 @@ export class EntryTurns {
 
   #commitCall({ number, id, call }: Task, drafted: DraftActor, outcome: Outcome): void {
     const { draft, adding } = this;
+    if (this.#failures !== undefined && call?.[0] === actorCommandKind.keyedCall) {
+      // The calls of this entry that have failed with the same key get this result too.
+      draft.bytes += (this.#failures.get(nameOfKey(id, call[5])) ?? 0) * bytesOf(outcome.result);
+      if (draft.isFull) throw runAgain;
+    }
     // A call answers for the timers that run before it, unless it may be the one that stops them or makes room.
     if (adding !== undefined)
       adding[number] =

@@ -27,7 +27,9 @@ interface Setting {
   /** Whether entries and tickets get lost, callers give up, and entries overflow. */
   readonly hasFaults?: boolean;
   readonly durationsMs: readonly number[];
-  readonly without?: Work['action'];
+  readonly actions?: readonly Work['action'][];
+  /** Between two calls. */
+  readonly pausesMs?: readonly number[];
 }
 
 interface Call {
@@ -44,7 +46,7 @@ const callsPerSeed = 60;
 const mixedMs = [0, 0, 0, 0, 0, 0, 0, 0, 2, 6, 30, 70, 300];
 const smallEntryBytes = 8_000;
 /** A result of this length fits into no small entry. */
-const tooLong = 4_500;
+const tooLong = smallEntryBytes + 1;
 const startMs = 1.8e12;
 
 class Play {
@@ -81,13 +83,13 @@ class Play {
   }
 
   async #makeCalls(): Promise<void> {
-    const { proposers, hasRivals, durationsMs, without } = this.#setting;
+    const { proposers, hasRivals, durationsMs, pausesMs = [0, 0, 0, 5, 30, 300] } = this.#setting;
     const calls: Call[] = [];
     while (calls.length < callsPerSeed) {
       const name = `call ${calls.length}`;
       const fresh: Work = {
         name,
-        action: this.#pick(actions.filter((action) => action !== without)),
+        action: this.#pick(this.#setting.actions ?? actions),
         key: this.#pick([undefined, undefined, name, name, 'reused']),
         readsTime: this.#pick([true, false]),
         leastMs: this.#pick(durationsMs),
@@ -100,7 +102,7 @@ class Play {
       calls.push(made);
       this.#ready.add(made);
       if (!hasRivals && this.#strikes(0.2)) this.#tenure += 1;
-      await this.world.sleep(this.#pick([0, 0, 0, 5, 30, 300]));
+      await this.world.sleep(this.#pick(pausesMs));
     }
   }
 
@@ -151,7 +153,7 @@ class Play {
       0,
     );
     assert(entry.effects.length <= this.#log.bytesMax, 'the effects fit into their entry');
-    assert(resultBytes <= this.#log.bytesMax + tooLong, 'the results exceed the limit by at most the last');
+    assert(resultBytes <= this.#log.bytesMax + 3_000, 'the results exceed the limit by at most the last');
     for (const [at, one] of batch.entries()) this.#answer(one, answers[at], answered[at]);
   }
 
@@ -227,17 +229,22 @@ test('without faults, each quick call is answered by its first entry, and no run
 
 // A wake may repeat a message that an entry of calls has taken along, which voids the runs that build on it.
 test('without faults, the outcome of a slow call is wasted only before its method is known to be slow', () =>
-  playSeeds({ proposers: 1, durationsMs: mixedMs, without: 'post' }, ({ model }) => {
-    const [, ...later] = model.runs.filter((run) => run.cause === 'call' && run.durationMs > slowHandlerMs);
-    expect(wastedRunsOf(model).filter((run) => later.includes(run))).toEqual([]);
-  }));
+  playSeeds(
+    { proposers: 1, durationsMs: mixedMs, actions: actions.filter((one) => one !== 'post') },
+    ({ model }) => {
+      const [, ...later] = model.runs.filter((run) => run.cause === 'call' && run.durationMs > slowHandlerMs);
+      expect(wastedRunsOf(model).filter((run) => later.includes(run))).toEqual([]);
+    },
+  ));
 
-test('the rules hold while leaders change', () =>
-  playSeeds({ proposers: 2, hasFaults: true, durationsMs: mixedMs }));
+const rivals = { proposers: 3, hasRivals: true };
 
-test.for([
-  ['quick', [0]],
-  ['mixed', mixedMs],
-] as const)('the rules hold among three rivals with %s runs', ([, durationsMs]) =>
-  playSeeds({ proposers: 3, hasRivals: true, hasFaults: true, durationsMs }),
-);
+test.for<[string, Setting]>([
+  ['while leaders change', { proposers: 2, durationsMs: mixedMs }],
+  ['among rivals', { ...rivals, durationsMs: mixedMs }],
+  [
+    'among rivals that mostly read',
+    { ...rivals, durationsMs: [0], actions: ['write', 'look', 'send'], pausesMs: [15] },
+  ],
+  ['in bursts that overflow their entries', { proposers: 1, durationsMs: [0], pausesMs: [0] }],
+])('the rules hold %s', ([, setting]) => playSeeds({ ...setting, hasFaults: true }));
