@@ -32,6 +32,13 @@ export interface AppCalls {
   readTally(tally: Tally, call: Call): number;
   /** @returns the number of the order */
   placeOrder(call: Call & { idempotencyKey?: string }): number;
+  leadOrders(member: string, call: Call): undefined;
+  /** Waits for a message, its reply and a job. @returns 1 if they have succeeded */
+  shipOrder(id: string, call: Call): number;
+  /** @returns the results or error codes of `read` and `pending` */
+  lookAtOrder(id: string, call: Call): unknown[];
+  /** Turns tracing on. @returns the names of the spans so far */
+  trace(): string[];
   health(call: Call): ClusterHealth;
   status(): ClusterStatus;
 }

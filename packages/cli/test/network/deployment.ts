@@ -253,9 +253,10 @@ export class Deployment {
       segmentBytes: 262_144,
     };
     const upkeep = { kv: { lostAfterMs }, files: { lostAfterMs } };
+    const orders = join(folder, quorate, 'app', 'orders.mjs');
     const stateMachines = {
       tally: join(folder, quorate, 'app', 'tally.mjs'),
-      ...(this.#options.hasOrders && { orders: join(folder, quorate, 'app', 'orders.mjs') }),
+      ...(this.#options.hasOrders && { orders, parcels: orders }),
     };
     if (role === 'serve') return { ...member, ...upkeep, stateMachine, stateMachines };
     return {

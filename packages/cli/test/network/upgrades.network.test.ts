@@ -102,6 +102,19 @@ async function beginOrders(deployment: Deployment, oldClient: Machine, newClient
   const waiting = [placeWithKey(3_600_000), placeWithKey(3_600_000)];
   return {
     placeWithoutKey,
+    /** A new leader logs traces for old followers, and an old one gets them in calls and messages. */
+    async shipUnder(leader: Machine): Promise<void> {
+      const { child } = newClient;
+      const lookUnderLeader = async () => [
+        await deployment.operator.call('leadOrders', leader.name, { timeoutMs }),
+        await child?.call('lookAtOrder', 'one', { timeoutMs }),
+      ];
+      const result = isOld(leader)
+        ? Array(2).fill('ERR_UPGRADE_PENDING')
+        : [{ state: { count } }, { jobs: [] }];
+      await expect.poll(lookUnderLeader, soon).toMatchObject([{ ok: true }, { ok: true, result }]);
+      expect(await child?.call('shipOrder', leader.name, { timeoutMs })).toEqual({ ok: true, result: 1 });
+    },
     async expectKeysWaiting(): Promise<void> {
       await placeWithoutKey();
       await expectVersion(version);
@@ -152,6 +165,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       );
       const before = { levels: [release.level], services: [release.servicesVersion], app: [1] };
       const after = { levels: [newest.level], services: [newest.servicesVersion], app: [1] };
+      expect(await newClient.child?.call('trace')).toMatchObject({ ok: true });
       let transactions = 0;
       const orders =
         actorsVersion === undefined
@@ -174,9 +188,13 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         await expect.poll(() => deployment.rollback(), soon).toMatch(`possible, to Quorate ${release.name}`);
         expect(await deployment.inForce()).toEqual(before);
         await orders?.expectKeysWaiting();
+        if (count === 1) for (const leader of members.slice(0, 2)) await orders?.shipUnder(leader);
         for (const member of updated.toReversed().slice(0, goingBack[count - 1]))
           await restart(member, { quorate: 'previous' });
       }
+      expect(await newClient.child?.call('trace')).toMatchObject({
+        result: expect.arrayContaining(['tally.raise', ...(orders ? ['orders.place', 'orders.ship'] : [])]),
+      });
       for (const member of members.filter(isOld))
         await restart(member, { quorate: 'current' }, async () => {
           expect(await deployment.inForce()).toEqual(before);

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { Cluster } from 'quorate';
-import { DurableActors, Files, Kv, Locks } from 'quorate/services';
+import { DurableActors, Files, Jobs, Kv, Locks } from 'quorate/services';
 import { Database } from 'quorate/sql';
 import tally from './tally.mjs';
 
@@ -47,6 +47,8 @@ await db.run(
 const heldLocks = new Map();
 /** They are opened at their first use, because 0.2.0 cannot load their module. */
 let orders;
+const openOrders = async (jobs) =>
+  DurableActors.open(cluster, 'orders', (await import('./orders.mjs')).default, { ...patient, jobs });
 
 /** Up to three blocks, each of which names the value. */
 const contentOf = (value) => Buffer.alloc(100 + ((value * 7_919) % 90_000), `${value};`);
@@ -128,11 +130,31 @@ const functions = {
       ? ((await actors.get('one', call))?.count ?? 0)
       : (await db.query('select count(*) count from marks', [], call))[0].count,
   async placeOrder(call) {
-    orders ??= import('./orders.mjs').then((module) =>
-      DurableActors.open(cluster, 'orders', module.default, patient),
-    );
+    orders ??= openOrders();
     return (await orders).at('one', call).place();
   },
+  async leadOrders(member, call) {
+    await (
+      await cluster.openGroup('orders', { ...call, stateMachine: 'orders', version: 2 ** 30 })
+    ).transferLeadership(member, call);
+  },
+  async shipOrder(id, call) {
+    const jobs = await Jobs.open(cluster, { ...patient, threads: false });
+    const relaying = await openOrders(jobs);
+    try {
+      await relaying.at(id, call).ship();
+      for await (const { count } of relaying.watch(id, call)) if (count !== 0) return count;
+    } finally {
+      await relaying.close();
+      await jobs.close();
+    }
+  },
+  async lookAtOrder(id, call) {
+    const opened = await orders;
+    const outcomes = await Promise.allSettled([opened.read(id, {}, call), opened.pending(id, call)]);
+    return outcomes.map(({ value, reason }) => value ?? reason.code);
+  },
+  trace: async () => (await import('./tracing.mjs')).spanNames(),
 
   health: (call) => cluster.health(call),
   status: async () => cluster.status(),

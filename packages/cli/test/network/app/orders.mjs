@@ -3,5 +3,16 @@ import { defineDurableActor } from 'quorate/services';
 
 export default defineDurableActor({
   state: { count: 0 },
-  methods: { place: ({ state }) => ++state.count },
+  tasks: { ship: new URL('./ship.mjs', import.meta.url) },
+  methods: {
+    place: ({ state }) => ++state.count,
+    /** Places the order after a message to another group, its reply, and a job. */
+    ship: ({ id, send }) => send('parcels', id, { reply: 'packed' }).place(),
+  },
+  replies: {
+    packed: ({ enqueue }) => enqueue('ship', null, { reply: 'shipped' }),
+    shipped({ state }, { ok }) {
+      state.count += ok ? 1 : -1;
+    },
+  },
 });

@@ -1,0 +1,4 @@
+/** The task of `orders.mjs`. */
+import { defineTask } from 'quorate/services';
+
+export default defineTask(() => 'shipped');
