@@ -143,6 +143,19 @@ test('messages of all sizes keep their order behind a backlog', async () => {
   expect(arrived).toEqual(lengths);
 });
 
+test('a member that returns a message to its pool returns the buffers too', async () => {
+  const pool = await system.pool('returning', url, { nodes: ['a'], concurrency: 3 });
+  const make = () => [new Float32Array(20_000).fill(1), Buffer.alloc(40_000, 2), 'x'.repeat(40_000)];
+  // The member takes no message while it finishes the first one after the failure of the second.
+  const aborting = new AbortController();
+  const first = pool.ask(['sleep', timeoutMs], { timeoutMs, signal: aborting.signal }).catch(() => {});
+  await expect(askAt(pool.address, 'fail')).rejects.toThrow('a bad input');
+  const reply = askAt(pool.address, 'echo', make());
+  aborting.abort();
+  await first;
+  expect(isDeepStrictEqual(await reply, make())).toBe(true);
+});
+
 test('progress arrives while its handler computes', async () => {
   const heard = sharedFlags();
   const receive = (): void => {

@@ -25,6 +25,9 @@ export default defineActor((context) => {
           return Atomics.wait(heard, 0, step, patienceMs) !== 'timed-out';
         }),
       sleep: (ms) => sleep(ms, 'slept', { signal: context.abortSignal() }),
+      fail() {
+        throw new Error('a bad input');
+      },
       spin() {
         while (true);
       },
