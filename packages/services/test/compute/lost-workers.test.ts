@@ -97,6 +97,13 @@ test.each([
   }),
 );
 
+test('a job that is alone on another worker of the dying process completes', () =>
+  simulate(async (cluster, jobs) => {
+    new WorkerProcess(cluster, { concurrency: 1 }, { concurrency: 1 });
+    const outcomes = await Promise.allSettled([ways.enqueue(jobs, [400, true]), ways.enqueue(jobs, [5_000])]);
+    expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
+  }));
+
 test('a job that takes longer than its first trials to kill its worker fails too', () =>
   simulate(async (cluster, jobs) => {
     new WorkerProcess(cluster, { concurrency: 2 });
