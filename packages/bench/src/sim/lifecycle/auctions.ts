@@ -21,7 +21,7 @@ interface Reading {
 
 const methods = ['bid', 'look', 'refuse'] as const;
 type Methods = Record<(typeof methods)[number], (actor: never) => Reading>;
-export type AuctionActors = DurableActors<Auction, Methods>;
+type AuctionActors = DurableActors<Auction, Methods>;
 
 const rounds = 4;
 /** The calls of a round begin within this time, and a bid can take as long. */
@@ -48,19 +48,24 @@ export function auctionsOf({ noise, world }: Run): DurableActorDefinition<Auctio
   });
 }
 
+/** The processes of each run that have opened the auctions. */
+const biddersByRun = new WeakMap<Run, Map<Process, AuctionActors>>();
+
 export class Auctions {
   readonly #run: Run;
   readonly #actors: AuctionActors;
+  readonly #bidders: Map<Process, AuctionActors>;
 
   constructor(run: Run, process: Process, actors: AuctionActors) {
     this.#run = run;
     this.#actors = actors;
-    run.bidders.set(process, actors);
+    this.#bidders = biddersByRun.get(run) ?? new Map();
+    biddersByRun.set(run, this.#bidders.set(process, actors));
   }
 
   async hold(write: Write): Promise<void> {
     const run = this.#run;
-    const bidders = [...run.bidders].filter(([process]) => process.isRunning);
+    const bidders = [...this.#bidders].filter(([process]) => process.isRunning);
     const areClocksRight = (): boolean =>
       bidders.every(([{ clock }]) => Math.abs(clock.wallMs() - run.clock.wallMs()) < wrongClockMs);
     let wereClocksRight = areClocksRight();

@@ -3,7 +3,6 @@ import { type Clock, CodedError, messageOf, type Random, seededRandom } from '@q
 import { backoffMs } from '@quorate/core/internal';
 import { type Process, World } from '@quorate/simulation/internal';
 import { ExclusionMonitor } from '../../workloads/exclusion-monitor.ts';
-import type { AuctionActors } from './auctions.ts';
 import { Ballast } from './ballast.ts';
 import { Ledger, type Write } from './ledger.ts';
 import { Outage } from './outage.ts';
@@ -33,7 +32,6 @@ export class Run {
   readonly migrated = new Set<string>();
   /** How each process of the app repeats a call with an idempotency key. */
   readonly repeaters = new Map<Process, (write: Write) => Promise<void>>();
-  readonly bidders = new Map<Process, AuctionActors>();
   readonly story: string[] = [];
   /** Set while no call of the app may fail. */
   guarantee: { readonly when: string } | undefined;

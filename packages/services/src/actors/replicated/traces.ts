@@ -33,7 +33,7 @@ export class Traces {
   }
 
   /** The trailing field for a page, or none if none of its rows has a trace. */
-  fieldFor(rows: readonly (readonly [number: number, row: unknown])[]): [] | [RowTraces] {
+  fieldFor(rows: readonly (readonly [number: number, row: unknown])[]): [] | [traces: RowTraces] {
     const traces = this.#byNumber && rows.map(([number]) => this.get(number) ?? null);
     return traces?.some(Boolean) ? [traces] : [];
   }
