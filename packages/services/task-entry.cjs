@@ -3,6 +3,9 @@
 exports.__esModule = true;
 // An uncaught error has to end the thread, or its attempt would hang. A listener from a preload would prevent that.
 process.removeAllListeners('uncaughtException').removeAllListeners('unhandledRejection');
+// So would a capture callback. That of an active domain cannot be removed.
+if (process.hasUncaughtExceptionCaptureCallback() && !process.domain)
+  process.setUncaughtExceptionCaptureCallback(null);
 exports.default = new Promise((resolve) => {
   import('./dist/compute/task-thread.js').then(
     (module) => resolve(module.default),

@@ -8,10 +8,11 @@ import { expect, test } from 'vitest';
 const pathOf = (name: string): string => fileURLToPath(new URL(`./threads/${name}`, import.meta.url));
 
 test.each([
-  ['end a standalone node', 'standalone', 'ERR_STOPPED'],
-  ['reach the reporter in the node of a cluster', 'cluster', 'survived'],
-])('with a preloaded error reporter, stray errors %s', async (_, kind, outcome) => {
-  const flags = ['--require', pathOf('error-reporter.cjs'), pathOf('stray-errors.mjs'), kind];
+  ['end a standalone node', 'error-reporter.cjs', 'standalone', 'ERR_STOPPED'],
+  ['end it despite a capture callback', 'error-capturer.cjs', 'standalone', 'ERR_STOPPED'],
+  ['reach the reporter in the node of a cluster', 'error-reporter.cjs', 'cluster', 'survived'],
+])('with a preloaded error reporter, stray errors %s', async (_, preload, kind, outcome) => {
+  const flags = ['--require', pathOf(preload), pathOf('stray-errors.mjs'), kind];
   const { stdout } = await promisify(execFile)(process.execPath, flags);
   expect(stdout).toBe(`${outcome}\n${outcome}\n`);
 });

@@ -23,7 +23,8 @@ test.for(['--require', '--import'])(
     const reporter = join(new Children(onTestFinished).folder, 'reporter.cjs');
     writeFileSync(
       reporter,
-      "for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, () => {});",
+      "for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, () => {});" +
+        'process.setUncaughtExceptionCaptureCallback(() => {});',
     );
     const flags = [flag, reporter, '--input-type=module', '--eval', app];
     const { stdout } = await promisify(execFile)(process.execPath, flags);

@@ -1,0 +1,2 @@
+/** A preload that takes the errors that nothing handles without a listener. */
+process.setUncaughtExceptionCaptureCallback(() => {});
