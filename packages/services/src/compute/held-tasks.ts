@@ -275,7 +275,9 @@ export class HeldTasks {
       const eachMs = Math.min((this.#clock.nowMs() - startedAtMs) / count, 2 * waitsMsMax);
       this.#meanMs += (eachMs - this.#meanMs) * (1 - 0.75 ** count);
       this.#running.delete(running);
-      const reported = running.isAborted ? undefined : outcome;
+      // The app may close other services that a task uses while it drains this worker, which is not the task's fault.
+      const metShutdown = this.isDraining && outcome?.[0] === 'fail' && outcome[1].code === 'ERR_STOPPED';
+      const reported = running.isAborted || metShutdown ? undefined : outcome;
       inputs[0]?.span?.end(reported);
       this.#finish(last, reported);
       if (outcome !== undefined && outcome[0] !== 'complete' && outcome[1].isOfWorker === true)

@@ -191,6 +191,20 @@ test.each([
   }),
 );
 
+test('a service that is closed during a drain uses up no retry, unlike one that was closed before', () =>
+  inWorld(async ({ world, cluster }) => {
+    const producer = await Jobs.open(cluster, { work: [] });
+    await using reader = await Jobs.open(cluster, { work: [] });
+    const options = withTask(() => world.sleep(3_000).then(() => producer.queues()));
+    const worker = await Jobs.open(cluster, options);
+    const id = await reader.enqueue(taskUrl, null, { retries: 0 });
+    await world.sleep(1_000);
+    await Promise.all([producer.close(), worker.close({ drainMs: 20_000 })]);
+    expect(await reader.get(id)).toMatchObject({ state: 'waiting', attempts: 0, error: undefined });
+    await using _next = await Jobs.open(cluster, options);
+    await expect(reader.wait(id)).rejects.toThrow('this Jobs is closed');
+  }));
+
 test('a skip reaches the expiry of the result of run', () =>
   simulateCluster({ seed: 1, faults: false, stateMachines: serviceStateMachines }, async (cluster) => {
     let runs = 0;
