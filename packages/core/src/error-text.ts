@@ -15,7 +15,7 @@ export function withMessage(thrown: unknown): unknown {
     if (typeof thrown !== 'object' || thrown === null || isError(thrown)) return thrown;
     const hasText =
       typeof Reflect.get(thrown, 'message') === 'string' ||
-      ('toString' in thrown && String(thrown) !== '[object Object]');
+      ('toString' in thrown && !/\[object \w+]/.test(String(thrown)));
     if (hasText) return thrown;
     const fields = shownValue('', portable(thrown, { sizeMax: 2 ** 12, isPlain: true }));
     return { ...thrown, message: `an object that is no Error was thrown: ${fields}` };

@@ -63,3 +63,10 @@ test.each(['a/worker', 'pool'])(
       expect(errors).toEqual([message]);
     }),
 );
+
+test('a thrown list or map shows its contents', () =>
+  inWorkshop(async (system) => {
+    const { raise } = calls(await workerAt(system, 'pool'));
+    await expect(raise([{ row: 1 }, { row: 2 }])).rejects.toThrow('thrown: [{"row":1},{"row":2}]');
+    await expect(raise(new Map([['row', 1]]))).rejects.toThrow('thrown: [["row",1]]');
+  }));

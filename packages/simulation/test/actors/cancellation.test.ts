@@ -86,6 +86,17 @@ describe('interruptAfterMs', () => {
       { restart: { max: 0, withinMs: 1_000 } },
     ));
 
+  test('does not begin the queued asks of a worker that has left', () =>
+    inWorkshop(async (system, { sleep, steps, crash }) => {
+      const pool: Worker = await system.pool('worker', url, { ...options, concurrency: 1 });
+      const caller = await workerAt(system, 'b/caller');
+      for (const _ of [1, 2, 3]) caller.tell(['relay', pool.address, ['work', foreverMs]]);
+      await sleep(10);
+      crash('b');
+      await calls(pool).echo(1);
+      expect([steps, system.local.incarnationOf('a' as never)]).toEqual([['work on a'], 1]);
+    }));
+
   test('also interrupts a node whose restart is still in progress', () =>
     inWorkshop(async (system, scene) => {
       const pool: Worker = await system.pool('worker', url, options);
