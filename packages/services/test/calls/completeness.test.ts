@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { table, withoutRow } from './table.ts';
 
-const report = readFileSync(new URL('../../../../install/api-report.txt', import.meta.url), 'utf8');
+const report = ['api-report', 'api-report-internals']
+  .map((name) => readFileSync(new URL(`../../../../install/${name}.txt`, import.meta.url), 'utf8'))
+  .join('');
 const entryPoints = ['', '_core', '_services', '_sql', '_keyv', '_session'].map((name) => `quorate${name}`);
 
 function bodyOf(head: string): string {
