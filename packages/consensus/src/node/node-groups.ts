@@ -5,7 +5,7 @@ import { Connection } from '../client/groups/connection.ts';
 import { GroupClients } from '../client/groups/group-clients.ts';
 import type { Capabilities, GroupSource } from '../client/groups/group-source.ts';
 import type { OpenGroupOptions } from '../client/groups/named-groups.ts';
-import type { CallOptions } from '../client/waiting-call.ts';
+import { type CallOptions, callTimeoutMsDefault } from '../client/waiting-call.ts';
 import { effectsVersion, logsEffects } from '../format/effects-version.ts';
 import type { MemberStatus } from '../format/message.ts';
 import { etcdLeaseSlackMs } from '../format/on-etcd.ts';
@@ -18,6 +18,10 @@ export interface NodeGroupsParts {
   readonly members: () => readonly NodeId[];
   readonly loadMachine: (key: string) => Promise<StateMachineDefinition>;
   readonly tuning: ReplicaTuning;
+  /** @internal Rejects if a group must not be opened. */
+  readonly admitGroup?:
+    | ((name: string, stateMachine: unknown, timeoutMs: number) => Promise<void>)
+    | undefined;
 }
 
 type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
@@ -34,11 +38,12 @@ export class NodeGroups implements GroupSource {
   readonly #connection: Connection;
   readonly #clients: GroupClients;
   readonly #loadMachine: NodeGroupsParts['loadMachine'];
+  readonly #admitGroup: NodeGroupsParts['admitGroup'];
   /** By key. Loading an unknown key never ends, so it is begun only once. */
   readonly #loading = new Map<string, Promise<StateMachineDefinition>>();
   readonly #stopping = new AbortController();
 
-  constructor(context: ActorContext, { members, loadMachine, tuning }: NodeGroupsParts) {
+  constructor(context: ActorContext, { members, loadMachine, tuning, admitGroup }: NodeGroupsParts) {
     const { node, clock, random } = context;
     this.clock = clock;
     this.isOnEtcd = tuning.isOnEtcd === true;
@@ -58,6 +63,7 @@ export class NodeGroups implements GroupSource {
     });
     this.#clients = clients;
     this.#loadMachine = loadMachine;
+    this.#admitGroup = admitGroup;
     this.#connection = new Connection({
       clock,
       client: (group) => clients.of(group),
@@ -95,6 +101,8 @@ export class NodeGroups implements GroupSource {
 
   async openGroup(name: string, options: OpenGroupOptions): Promise<OpenedGroup> {
     this.stopped.throwIfAborted();
+    if (this.#admitGroup !== undefined)
+      await this.#admitGroup(name, options.stateMachine, options.timeoutMs ?? callTimeoutMsDefault);
     return this.#connection.open(name, options);
   }
 

@@ -34,10 +34,10 @@ test.each(['without', 'with'])(
     const { cluster, kind } = await first(
       "SELECT to_json(k) FROM quorate.actor_kinds k WHERE name = 'account'",
     );
-    const { pass, home } = await first("SELECT quorate.actor_check_1('/app', $1, '[]')", cluster);
+    const { pass, home, markers } = await first("SELECT quorate.actor_check_1('/app', $1, '[]')", cluster);
     const seen = await first('SELECT quorate.actor_counts_1($1)', home);
     // A commit with this number also tidies up.
-    const caller = { prefix: '/app', cluster, home, pass, seen, writer: 'me', number: 64 };
+    const caller = { prefix: '/app', cluster, home, pass, markers, seen, writer: 'me', number: 64 };
     const serve = (routine: string, request: object) =>
       [
         "quorate.actor_serve_1($1, $2, $3, 'bytes')",

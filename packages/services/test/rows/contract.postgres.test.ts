@@ -42,6 +42,7 @@ function storageOf(home: (typeof homes)[number]) {
 
 describe.each(homes)('two instances on the %s', (home) => {
   let [a, b] = [] as unknown as [App, App];
+  let storage: ReturnType<typeof storageOf>;
   const either = (at: number) => (at % 2 === 0 ? a : b).actors;
   const at = (id: string, app = a) => app.actors.at(id, patient);
   const get = (id: string) => b.actors.get(id, patient);
@@ -52,7 +53,7 @@ describe.each(homes)('two instances on the %s', (home) => {
     return listed;
   };
   beforeAll(async () => {
-    const storage = storageOf(home);
+    storage = storageOf(home);
     [a, b] = await Promise.all([shared.app(storage), shared.app(storage)]);
   });
   afterAll(() => Promise.all([a, b].map((app) => app.cluster.stop())));
@@ -84,6 +85,19 @@ describe.each(homes)('two instances on the %s', (home) => {
       code: 'ERR_ABORTED',
     });
     expect(await get('poor')).toBeUndefined();
+  });
+
+  test('a call that is aborted after it has counted does not say that it was never sent', async () => {
+    await using site = new Site();
+    const address = await site.address(pooler);
+    const { actors } = await site.app({ ...storage, url: urlOf(address) });
+    const aborting = new AbortController();
+    const held = address.holdAnswerTo('withdrawn');
+    const call = actors.at('aborted', { ...patient, signal: aborting.signal }).note('withdrawn');
+    const release = await held;
+    await eventually(async () => expect((await get('aborted'))?.note).toBe('withdrawn'));
+    aborting.abort();
+    await expect(call).rejects.toMatchObject({ code: 'ERR_OUTCOME_UNKNOWN' }).finally(release);
   });
 
   test('each call of a hot actor counts once, and a busy instance does not starve another', async () => {

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { PostgresOptions } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import { newToken, stateMachine } from '../postgres/instances.ts';
 import {
@@ -37,7 +38,15 @@ async function endConnectionsOfLog(server: RealPostgres): Promise<void> {
 }
 
 /** A primary with a standby, and two instances with addresses of their own. The actor has been charged once. */
-async function pairOn(site: Site, standbyIs: 'synchronous' | 'cut off') {
+function pairOn(site: Site, standbyIs: 'synchronous' | 'cut off') {
+  return pairWith(site, standbyIs, (postgres) => site.app(postgres));
+}
+
+async function pairWith<Second>(
+  site: Site,
+  standbyIs: 'synchronous' | 'cut off',
+  startSecond: (postgres: PostgresOptions) => Promise<Second>,
+) {
   const primary = await site.server();
   const [replication, toA, toB] = [
     await site.address(primary),
@@ -46,7 +55,7 @@ async function pairOn(site: Site, standbyIs: 'synchronous' | 'cut off') {
   ];
   const standby = site.own(await primary.startStandby(replication));
   if (standbyIs === 'synchronous') await makeSynchronous(primary);
-  const [a, b] = await Promise.all([site.app(onRows(toA)), site.app(onRows(toB))]);
+  const [a, b] = await Promise.all([site.app(onRows(toA)), startSecond(onRows(toB))]);
   await charge(a);
   if (standbyIs === 'cut off') {
     await untilLogIsQuiet(primary);
@@ -154,6 +163,20 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     await expect(owed(b)).rejects.toMatchObject(diverged);
   });
 
+  test('an instance without actors confirms no server that has lost calls', async () => {
+    await using site = new Site();
+    const { standby, toB, a, failOver } = await pairWith(site, 'cut off', (postgres) =>
+      site.start(postgres, accountModule, { stateMachines: {} }),
+    );
+    expect(await charge(a)).toBe(2);
+    // The answer to the first poll has arrived when the second one is sent.
+    for (let left = 2; left > 0; left--) (await toB.holdAnswerTo('actor_exchange'))();
+    await failOver();
+    toB.leadTo(standby);
+    const next = await site.app(onRows(standby));
+    expect([await owed(next), await breaksIn(standby)]).toEqual([1, 1]);
+  });
+
   test('a deposed primary answers no read and no call, and few backends wait there', async () => {
     await using site = new Site();
     const { primary, standby, replication, toA, a, b } = await pairOn(site, 'synchronous');
@@ -233,6 +256,35 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
       own.map((table) => `DELETE FROM ${table}; INSERT INTO ${table} TABLE ${copyOf(table)}`).join(';'),
     );
     await expect(owed(app)).rejects.toMatchObject(diverged);
+  });
+
+  test('a commit that overlaps a reload does not hide it', async () => {
+    await using site = new Site();
+    const server = await site.server();
+    const [app, operator] = [await site.app(onRows(server)), await site.session(server)];
+    const forEach = (statement: string, ...tables: string[]) =>
+      operator.query(tables.map((table) => statement.replaceAll('?', `actor_${table}`)).join(';'));
+    const others = ['defaults', 'keys', 'kinds', 'states', 'wakes', 'writers'];
+    await charge(app);
+    await forEach('CREATE TEMP TABLE ? AS TABLE quorate.?', 'commits', ...others);
+    await operator.query('BEGIN ISOLATION LEVEL READ COMMITTED; DELETE FROM quorate.actor_commits');
+    expect(await charge(app)).toBe(2);
+    await forEach('DELETE FROM quorate.?', ...others);
+    await forEach('INSERT INTO quorate.? TABLE ?', 'commits', ...others);
+    await operator.query('COMMIT');
+    await expect(owed(app)).rejects.toMatchObject(diverged);
+  });
+
+  test('an open connection serves nothing from a table that was emptied without TRUNCATE', async () => {
+    await using site = new Site();
+    const server = await site.server();
+    for (const schema of ['states', 'keys']) {
+      const app = await site.app(onRows(server, { schema }));
+      await charge(app, { ...patient, idempotencyKey: 'payment' });
+      await server.sql(`DELETE FROM ${schema}.actor_${schema}`);
+      await expect(owed(app, brief)).rejects.toMatchObject(unanswered);
+      await expect(charge(app, { ...brief, idempotencyKey: 'payment' })).rejects.toMatchObject(unanswered);
+    }
   });
 
   test('nothing is served while a table lacks its rows or its primary key', async () => {

@@ -44,6 +44,8 @@ describe.concurrent('actors in rows', () => {
     await expect(cluster.openGroup('account', { stateMachine: 'account' })).rejects.toThrow(
       refusal('openGroup'),
     );
+    const tellers = await cluster.spawn('teller', new URL('./modules/teller.mjs', import.meta.url));
+    expect(String(await tellers.at('local').ask('ada', patient))).toMatch(refusal('service actor'));
     await expect(cluster.removeGroup('account')).rejects.toThrow('are kept in rows');
     const folder = join(server.folder, 'backup');
     await expect(cluster.backup(folder, { close: true })).rejects.toThrow(refusal('backup'));

@@ -35,6 +35,7 @@ interface Admission {
     readonly cluster: string;
     readonly home: Check['home'];
     readonly pass: Pass;
+    readonly markers: string;
   };
   /** When the latest transaction was sent that the server and its synchronous standby have confirmed. */
   confirmedAtMs: number | undefined;
@@ -188,15 +189,25 @@ export class Link {
   /** Gets a pass, or records a break. Takeovers are left to the log's store, and the pass admits nothing during one. */
   async #check({ identity, id, breaks }: Prefix, connection: Connection): Promise<Admission> {
     const { prefix } = this.#parts.options;
-    const { facts, pass, home, isWhole, hasSeen } = await this.#witness.check(connection, identity.id);
+    const { facts, pass, home, markers, isWhole, hasSeen } = await this.#witness.check(
+      connection,
+      identity.id,
+    );
     const era = eraOf(breaks);
+    const before = this.#admission?.caller;
+    // Tables with new files have new markers even if nothing was lost, as after a move by pg_dump.
+    const isReloaded = pass?.files === before?.pass.files && markers !== before?.markers;
     if (pass !== null && pass.era > era) this.end(breakError(this.#endpoint));
-    else if (pass === null || !isWhole) throw new Error(notWhole);
-    else if (!hasSeen || pass.era < era) {
+    else if (pass === null || markers === null || !isWhole) throw new Error(notWhole);
+    else if (!hasSeen || isReloaded || pass.era < era) {
       await this.#recordBreak(connection, facts, era);
       throw new Error('the server lacks a commit that this instance has seen');
     } else if (pass.idRevision === id.revision)
-      return { connection, caller: { prefix, cluster: identity.id, home, pass }, confirmedAtMs: undefined };
+      return {
+        connection,
+        caller: { prefix, cluster: identity.id, home, pass, markers },
+        confirmedAtMs: undefined,
+      };
     else
       this.end(
         postgresError(

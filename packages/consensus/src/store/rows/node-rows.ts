@@ -1,6 +1,6 @@
 /** The rows in the thread of a node: it opens the definitions without `version`, and answers the app's thread. */
 import { CodedError, decodeCopy, hasCode, inTime, invariant, messageOf } from '@quorate/core';
-import { typedLimits } from '@quorate/core/internal';
+import { pause, typedLimits } from '@quorate/core/internal';
 import { answerSome } from '../../format/outcomes.ts';
 import type { WallStamp } from '../../format/payload.ts';
 import { handlerThreads } from '../../platform/handlers/handler-pool.ts';
@@ -31,6 +31,8 @@ export interface RowsLog {
   hasGroup(name: string): boolean;
   stamp(): WallStamp;
 }
+
+const followEveryMs = 500;
 
 export class NodeRows {
   readonly link: Link;
@@ -67,7 +69,7 @@ export class NodeRows {
         if (this.link.ended.aborted || hasCode(error, 'ERR_MODULE_INVALID')) return;
         instance.warn(`the timers of the actors "${key}" do not run in this instance: ${messageOf(error)}`);
       });
-    void Promise.allSettled([this.#rows, ...(isTool ? [] : machines.keys().map(open))]);
+    void Promise.allSettled([this.#follow(), ...(isTool ? [] : machines.keys().map(open))]);
   }
 
   async receive(message: RowMessage): Promise<RowAnswer> {
@@ -79,12 +81,28 @@ export class NodeRows {
     }
   }
 
+  /** For the clients of service actors, which reach only the log. @throws CodedError if it names actors in rows */
+  admitGroup(name: string, stateMachine: unknown, timeoutMs: number): Promise<void> {
+    const key = typeof stateMachine === 'string' ? stateMachine : null;
+    return this.#within(timeoutMs, name, this.#requireOfLog(name, key, 'the client of a service actor'));
+  }
+
+  /** Every instance can confirm a new server, so it has to know the latest commits before any definition polls. */
+  async #follow(): Promise<void> {
+    const rows = await this.#rows;
+    const { ended } = this.link;
+    while (this.#kinds.size === 0 && !ended.aborted) {
+      await rows.poll(0, []).catch(() => undefined);
+      await pause(this.#parts.clock, followEveryMs, ended);
+    }
+  }
+
   async #serve({ action, name, input, timeoutMs }: RowMessage): Promise<() => unknown> {
     const deadlineMs = this.#parts.clock.nowMs() + timeoutMs;
     const decoded = decodeCopy(input, typedLimits);
     this.link.ended.throwIfAborted();
     if (action === 'claim') {
-      await this.#within(timeoutMs, name, this.#requireOfLog(name, decoded as string | null));
+      await this.#within(timeoutMs, name, this.#requireOfLog(name, decoded as string | null, 'openGroup'));
       return () => null;
     }
     const kind = this.#kinds.get(name) ?? (await this.#within(timeoutMs, name, this.#open(name)));
@@ -103,12 +121,12 @@ export class NodeRows {
   }
 
   /** One name in both places would show empty actors to whoever looks in the wrong one. */
-  async #requireOfLog(name: string, key: string | null): Promise<void> {
+  async #requireOfLog(name: string, key: string | null, means: string): Promise<void> {
     const { machines } = this.#parts;
     const rows = await this.#rows;
     if (this.#log.hasGroup(name)) return;
     if (key !== null && machines.keys().includes(key) && rowSupportKey in (await machines.load(key)))
-      throw notOnRows(`openGroup for the actors "${name}"`);
+      throw notOnRows(`${means} for the actors "${name}"`);
     if (!(await rows.isRegistered(name))) return;
     const line = `the actors "${name}" are kept in rows, so they have no group to open or remove. If their definition has gained a version, remove it`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { name });

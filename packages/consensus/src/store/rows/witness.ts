@@ -10,6 +10,7 @@ export type Count = readonly [writer: string, number: number, server: string, ag
 export interface Pass {
   readonly era: number;
   readonly idRevision: number | null;
+  readonly files: string;
 }
 
 export interface Check {
@@ -17,6 +18,7 @@ export interface Check {
   /** Null if the server does not know the prefix. */
   readonly pass: Pass | null;
   readonly home: number | null;
+  readonly markers: string | null;
   readonly isWhole: boolean;
   readonly hasSeen: boolean;
 }

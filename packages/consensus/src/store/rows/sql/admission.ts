@@ -2,6 +2,8 @@
 import { s, settings } from './dialect.ts';
 import { durableTables } from './tables.ts';
 
+const markerOf = (table: string) => `(SELECT xmin::text FROM ${s}.actor_${table} WHERE kind = h LIMIT 1)`;
+
 export const admission = `
 -- It changes with the server's process, with a break, when the prefix is closed or replaced, and when a table is.
 CREATE FUNCTION ${s}.actor_pass_1(p text) RETURNS jsonb LANGUAGE plpgsql AS $$
@@ -31,6 +33,13 @@ BEGIN
     AND EXISTS (SELECT FROM ${s}.actor_commits WHERE home = h AND writer = '');
 END $$;
 
+-- The transactions that wrote the marker rows, or null if one is missing. A reload without TRUNCATE changes them. The
+-- commits may not show it, because those that were added after its DELETE survive.
+CREATE FUNCTION ${s}.actor_markers_1(h int) RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+  RETURN ${['states', 'keys', 'wakes'].map(markerOf).join(` || ' ' || `)};
+END $$;
+
 CREATE FUNCTION ${s}.actor_check_1(p text, owner text, seen jsonb) RETURNS json LANGUAGE plpgsql ${settings} AS $$
 DECLARE h int; is_whole boolean;
 BEGIN
@@ -39,7 +48,7 @@ BEGIN
   is_whole := ${s}.actor_is_whole_1(h);
   -- No server has the era -1, so admit_1 returns its facts.
   RETURN json_build_object('facts', ${s}.admit_1(p, '{"era": -1}', NULL, false), 'pass', ${s}.actor_pass_1(p), 'home', h,
-    'isWhole', is_whole, 'hasSeen', is_whole AND ${s}.actor_has_seen_1(h, seen));
+    'markers', ${s}.actor_markers_1(h), 'isWhole', is_whole, 'hasSeen', is_whole AND ${s}.actor_has_seen_1(h, seen));
 END $$;
 
 -- It does not take the lock of the log. Its own lock keeps a restore from emptying a table after the admission.

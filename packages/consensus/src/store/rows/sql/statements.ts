@@ -29,6 +29,8 @@ BEGIN
     WHEN 'poll' THEN result := ${s}.actor_poll_1(me, request);
     WHEN 'find' THEN result := to_json(${s}.actor_kind_1(caller->>'cluster', request->>'name'));
   END CASE;
+  -- No lock keeps a DELETE out, so this follows the work, and undoes it.
+  IF caller->>'markers' IS DISTINCT FROM ${s}.actor_markers_1(h) THEN RAISE 'a table of the actors was emptied or reloaded'; END IF;
   -- The counts come last, so they cover all that was read.
   RETURN json_build_array(result, ${s}.actor_counts_1(h));
 END $$;

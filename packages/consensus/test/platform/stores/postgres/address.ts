@@ -13,6 +13,8 @@ export interface Address extends Disposable {
   leadNewTo(target: Target): void;
   /** Ends the next connection that sends this text, once the server has answered it. */
   loseAnswerTo(text: string): void;
+  /** Holds back the answers on the next connection that sends this text. It resolves as `holdAfter` does. */
+  holdAnswerTo(text: string): Promise<() => void>;
   /** Holds back the server's answers once so many bytes have passed. It then resolves with the function that ends that. */
   holdAfter(bytes: number): Promise<() => void>;
 }
@@ -27,7 +29,7 @@ export async function addressOf(first: Target): Promise<Address> {
 /** @param delayMs is added to all that the server sends */
 export async function openAddress(first: Target, delayMs = 0): Promise<Address> {
   let target = first;
-  let fatalText: string | undefined;
+  let awaited: { readonly text: string; act(near: Socket, far: Socket): void } | undefined;
   const sockets = new Set<Socket>();
   let onAnswer = (_near: Socket, _bytes: number): void => undefined;
   const server = createServer({ noDelay: true }, (near) => {
@@ -43,9 +45,9 @@ export async function openAddress(first: Target, delayMs = 0): Promise<Address> 
     }
     near.on('data', (chunk) => {
       far.write(chunk);
-      if (fatalText === undefined || !chunk.includes(fatalText)) return;
-      fatalText = undefined;
-      far.prependListener('data', () => near.destroy());
+      if (awaited === undefined || !chunk.includes(awaited.text)) return;
+      awaited.act(near, far);
+      awaited = undefined;
     });
     far.on('data', (chunk) => {
       if (delayMs === 0) near.write(chunk);
@@ -77,8 +79,16 @@ export async function openAddress(first: Target, delayMs = 0): Promise<Address> 
       target = next;
     },
     loseAnswerTo(text) {
-      fatalText = text;
+      awaited = { text, act: (near, far) => far.prependListener('data', () => near.destroy()) };
     },
+    holdAnswerTo: (text) =>
+      new Promise((resolve) => {
+        const act = (near: Socket): void => {
+          near.cork();
+          resolve(() => near.uncork());
+        };
+        awaited = { text, act };
+      }),
     [Symbol.dispose]() {
       leadTo(undefined);
       server.close();
