@@ -17,7 +17,7 @@ const standingConnections = 2;
 const shareMin = 4;
 /** What a statement on cached pages may take beyond the quickest of its routine. */
 const [slackMs, msPerItem] = [3, 0.02];
-const idleMsMax = 5_000;
+const idleMsMax = 10_000;
 /** For how long an instance uses fewer connections after one has failed. */
 const restraintMs = 60_000;
 

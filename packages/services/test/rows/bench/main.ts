@@ -128,7 +128,7 @@ async function cold(site: Site, folder: string): Promise<void> {
   for (const work of [call, transact]) await perSecond(64, 2_000, () => work(true));
   for (const hasMore of [false, true]) {
     const rates: [number[], number[]] = [[], []];
-    for (let round = 0; round < 3; round++)
+    for (let round = 0; round < 5; round++)
       for (const [at, work] of [call, transact].entries()) {
         await database.evict();
         rates[at]?.push(await perSecond(64, 2_500, () => work(hasMore)));
