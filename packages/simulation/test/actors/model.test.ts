@@ -75,3 +75,7 @@ test.each([366, 451, 3447, 3836, 4275])(
     expect(violationsOf(await play(seed, false))).toEqual([]);
   },
 );
+
+test('a handler may end before the notice that its ask has expired in a pool', async () => {
+  expect(violationsOf(await play(7138, true))).toEqual([]);
+});

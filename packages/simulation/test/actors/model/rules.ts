@@ -212,7 +212,7 @@ const rules: Readonly<Record<string, Rule>> = {
 
   *'a signal fires if nobody waits for the handler, and only then'(journal) {
     for (const message of journal.messages)
-      for (const { life, until, signalledAt } of message.handlings) {
+      for (const { life, from, until, signalledAt } of message.handlings) {
         if (signalledAt === undefined) continue;
         const { sender, kind, outcome, sentAt, settledAt } = message;
         const hasLeft = ['ERR_ASK_TIMEOUT', 'ERR_OUTCOME_UNKNOWN', leftCode].includes(codeOf(outcome) ?? '');
@@ -225,7 +225,8 @@ const rules: Readonly<Record<string, Rule>> = {
             ? (death?.at ?? never)
             : never;
         if (signalledAt === never) {
-          if (until !== never && journal.msAt(leftAt) + 1 < journal.msAt(until))
+          // If the caller has left while its ask was in a pool's queue, the notice arrives right after the message.
+          if (until !== never && journal.msAt(Math.max(leftAt, from)) + 1 < journal.msAt(until))
             yield `${show(message)} got no signal`;
         } else if (leftAt === never && !mayBeCutOff(journal, life) && !mayLoseCaller(journal, message)) {
           yield `${show(message)} got a signal without a reason`;
