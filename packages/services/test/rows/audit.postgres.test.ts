@@ -33,7 +33,7 @@ test.concurrent.each([
     'is lost',
     replacing('actor_store_1', 'AND l.version = c.base FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
   ],
-])('the audit finds %s', async (_, finding, plant) => {
+])('the audit finds %s', { tags: ['long'] }, async (_, finding, plant) => {
   const { violations } = await audit({ seed, seconds: 0, faults: Array(4).fill('lose answers'), plant });
   expect(violations).toContainEqual(expect.stringContaining(finding));
 });

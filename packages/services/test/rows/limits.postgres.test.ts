@@ -101,7 +101,9 @@ describe.concurrent('actors in rows', () => {
     expect(server.log.filter((line) => /secret|736563726574|account/.test(line))).toEqual([]);
   });
 
-  test('late loads use further connections up to the option, idle ones close, and refused ones fail nothing', async () => {
+  test('late loads use further connections up to the option, idle ones close, and refused ones fail nothing', {
+    tags: ['long'],
+  }, async () => {
     await using site = new Site();
     const own = await site.server();
     const { actors, warnings } = await site.app(onRows(own, { connectionsMax: 5 }));
