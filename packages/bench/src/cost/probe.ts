@@ -6,6 +6,9 @@ import type { ThreadCounts } from './counts.ts';
 
 export const channels = { request: 'cost-request', report: 'cost-report' };
 
+// Otherwise the slow code of this process would cause early snapshots, which `put-snapshots` counts separately.
+Reflect.set(globalThis, Symbol.for('quorate.countsCost'), true);
+
 const session = new Session();
 session.connect();
 session.post('Profiler.enable');

@@ -2,8 +2,11 @@
 import type { SnapshotTrials } from './snapshot-trials.ts';
 
 export const slowReplayMs = 2_000;
-/** A start replays all groups of a node in one thread, so a state that is cheap to save does not wait for `slowReplayMs`. */
-export const shortReplayMs = 200;
+/**
+ * A start replays all groups of a node in one thread, so a state that is cheap to save does not wait for `slowReplayMs`.
+ * `quorate-bench cost` makes the code about ten times slower, and its counts must not depend on time.
+ */
+export const shortReplayMs: number = Symbol.for('quorate.countsCost') in globalThis ? slowReplayMs : 200;
 /** A snapshot on a disk has to save several times as long as it takes to write. */
 export const replayMsPerByte = 200 / 2 ** 20;
 /** How long slow commands are compared on a restored copy, counting the time of both instances. */
