@@ -189,7 +189,7 @@ function onBuild(
 const tags = [
   { name: 'slow', description: 'Takes longer than two seconds; `npm test` leaves it out.' },
   { name: 'nightly', description: 'Is slow and guards no data; `--mode=ci` leaves it out.', skip: isInCi },
-  { name: 'long', description: 'On PostgreSQL, protects no data beyond the other tests; CI leaves it out.' },
+  { name: 'long', description: 'On PostgreSQL, protects no data beyond the other tests; runs at night.' },
 ];
 
 const selfContained = defineConfig({

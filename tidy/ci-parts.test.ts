@@ -31,9 +31,12 @@ describe.runIf(process.platform === 'linux')('the parts of CI', () => {
     expect(names).toEqual(['threads-2', 'sim', 'unit-1', 'unit-2']);
   });
 
-  test('include the nightly one only if it is named', () => {
+  test('include the nightly ones only if they are named', () => {
     expect(listed().filter((line) => line.startsWith('nightly'))).toEqual([]);
-    expect(listed('nightly')).toEqual([expect.stringContaining('--tags-filter=nightly')]);
+    expect(listed('nightly').map((line) => /--tags-filter=(\w+)/.exec(line)?.[1])).toEqual([
+      'nightly',
+      'long',
+    ]);
   });
 
   test('reject an unknown name, instead of passing without a test', () => {
