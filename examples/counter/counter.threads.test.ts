@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The example does what it tells, and a second run goes on where the first one ended. */
 import { expect, test } from 'vitest';
 import { runExample, temporaryDirectory } from '../run-example.ts';

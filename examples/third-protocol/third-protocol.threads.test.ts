@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The third protocol passes the whole conformance suite, and runs in a cluster of real threads. */
 import { Cluster, type Protocol } from 'quorate';
 import { conformanceCases } from 'quorate/conformance';

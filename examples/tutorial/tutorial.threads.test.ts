@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The programs of the tutorial print what its page shows. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** `quorate-bench sim --scenario`: the list, one played, one red, and a name that there is not. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

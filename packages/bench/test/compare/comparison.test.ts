@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 import { type Random, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { type Comparison, compareResults, isNoWorse } from '../../src/compare/comparison.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The explorer finds classic bugs under any name, and draws each on one screen. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
