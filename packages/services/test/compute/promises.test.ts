@@ -15,9 +15,9 @@ const compute = 'services/src/compute';
 
 /** Gives each task a context in which something is different. */
 const withContext = (changed: () => Partial<TaskContext>): Removal =>
-  rule(`${compute}/attempt.ts#runAttempt`, (runAttempt) => (task, ...others) => {
+  rule(`${compute}/attempt.ts#runInSpan`, (runInSpan) => (task, ...others) => {
     const run = (input: unknown, context: TaskContext) => task.run(input, { ...context, ...changed() });
-    return runAttempt({ run }, ...others);
+    return runInSpan({ run }, ...others);
   });
 
 prepare([withContext(() => ({}))]);
@@ -57,8 +57,8 @@ const plantedBugs: readonly PlantedBug[] = [
     plant() {
       let blocking: unknown;
       return [
-        rule(`${compute}/attempt.ts#runAttempt`, (runAttempt) => (...given) => {
-          blocking = runAttempt(...given);
+        rule(`${compute}/attempt.ts#runInSpan`, (runInSpan) => (...given) => {
+          blocking = runInSpan(...given);
           return blocking;
         }),
         method(
