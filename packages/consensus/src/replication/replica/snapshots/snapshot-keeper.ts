@@ -390,7 +390,9 @@ export class SnapshotKeeper {
 
   #isDueByTime(): boolean {
     const { snapshots, group, state } = this.#options;
-    return isDueByTime(state, replayMsPerByte * (snapshots.latest(group)?.sizeBytes ?? 0));
+    // The state may have grown by what was logged since, so a flood of quick writes causes no early snapshot.
+    const growthBytes = state.unsavedMs > slowReplayMs ? 0 : this.#bytesSince;
+    return isDueByTime(state, replayMsPerByte * ((snapshots.latest(group)?.sizeBytes ?? 0) + growthBytes));
   }
 
   /** Millions of small commands fit into `everyBytes`, and a start after a crash would apply all of them again. */
