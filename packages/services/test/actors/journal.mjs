@@ -8,9 +8,9 @@ export default defineDurableActor({
   timers: { close() {} },
   methods: {
     append: ({ state, collections }, line) => collections.lines.set(++state.count, line),
-    closeAt({ setTimer, enqueue }, runAtMs) {
-      setTimer('close', runAtMs);
-      enqueue('report', 'closed', { reply: 'reported', runAtMs });
+    closeAt({ setTimer, enqueue }, atMs) {
+      setTimer('close', atMs);
+      enqueue('report', 'closed', { reply: 'reported', runAt: new Date(atMs) });
     },
   },
   replies: { reported() {} },
