@@ -79,6 +79,8 @@ export interface Host extends HostView, HostCalls {
   readonly sharedActors?: readonly string[] | undefined;
   /** Whether all nodes and all callers are in this process. Default false. */
   readonly isSelfContained?: boolean;
+  /** @deprecated It is ignored, because every host waits up to `startTimeoutMs`. */
+  readonly loadTimeoutMs?: number;
   /** See `Environment.loadingNote`. */
   readonly loadingNote?: string | undefined;
   /** For the nodes of a shared directory, which upgrade nothing before the first call. */
