@@ -57,7 +57,7 @@ test.each(['a shared directory', 'members'])(
     await cluster.stop();
 
     const warnings = processWarnings();
-    await using _again = await Cluster.start(options);
+    await using _again = await Cluster.start({ ...options, algorithm: 'raft' });
     await vi.waitFor(() => expect(warnings).toContainEqual(advice), patient);
   },
   300_000,
