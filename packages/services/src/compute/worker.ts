@@ -165,7 +165,7 @@ export class Worker {
     for (;;) {
       call.throwIfAborted();
       const isEmpty = tasks.isEmpty && this.#puts.count === 0;
-      // A new worker would try the skipped modules immediately, and would begin the wait for a rival anew.
+      // A new worker would try the skipped modules immediately, and would restart the wait for a rival.
       if (!isEmpty || this.#skipped.current.length > 0 || this.#isolation.isSuspectNext)
         this.#busyAtMs = clock.nowMs();
       const wants = this.#mayFindTasks && this.#wanted > 0 && (!this.#needsIdleThread || tasks.idle > 0);
