@@ -27,7 +27,8 @@ export class Child implements AsyncDisposable {
     this.ready = this.ask('start', postgres, module.href);
   }
 
-  ask<Result>(action: 'start' | 'call' | 'get' | 'memory' | 'stop', ...args: unknown[]): Promise<Result> {
+  /** @param action one of `modules/instance.mjs`, or of the module's `openActions` */
+  ask<Result>(action: string, ...args: unknown[]): Promise<Result> {
     const number = this.#requests++;
     return new Promise((resolve, reject) => {
       const settle = (value: unknown, error?: object): void => {

@@ -1,4 +1,8 @@
-/** An instance in a process of its own, with one definition. `../child.ts` is the other side. */
+/**
+ * An instance in a process of its own. `../child.ts` is the other side. The default export of its module is a definition.
+ * That module can also export further `stateMachines`, and `openActions` for what it does with them.
+ */
+import { readFileSync } from 'node:fs';
 import { Cluster } from '@quorate/consensus';
 import { DurableActors } from '@quorate/services';
 
@@ -9,18 +13,21 @@ let actors;
 const actions = {
   async start(postgres, module) {
     const log = { debug() {}, info() {}, warn() {}, error() {} };
-    const stateMachines = { account: new URL(module) };
+    const app = await import(module);
+    const stateMachines = { account: new URL(module), ...app.stateMachines };
     cluster = await Cluster.start({
       storage: { postgres },
       stateMachines,
       log,
       startTimeoutMs: patient.timeoutMs,
     });
-    actors = await DurableActors.open(cluster, 'account', (await import(module)).default, patient);
+    actors = await DurableActors.open(cluster, 'account', app.default, patient);
+    Object.assign(actions, await app.openActions?.(cluster, patient));
   },
   call: (id, options, method, ...args) => actors.at(id, options)[method](...args),
   get: (id, options) => actors.get(id, options),
   memory: () => process.memoryUsage.rss(),
+  peakMemory: () => 1_024 * /VmHWM:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1],
   stop: () => cluster.stop(),
 };
 
