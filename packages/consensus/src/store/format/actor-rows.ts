@@ -134,7 +134,8 @@ export interface RowHost {
 export interface RowKind {
   /** @returns a function that returns the result, or throws what a state machine would */
   propose(command: unknown, bytes: number, deadlineMs: number): Promise<() => unknown>;
-  query(query: unknown, deadlineMs: number): Promise<unknown>;
+  /** @param signal aborts when the caller has left. A query that waits for a change has an infinite deadline. */
+  query(query: unknown, deadlineMs: number, signal?: AbortSignal): Promise<unknown>;
   /** For the health. It continues a sentence about the node. */
   readonly problem: string | undefined;
 }
@@ -163,10 +164,12 @@ export interface RowSupport {
 /** From the app's thread to the node. `claim` asks whether a group of the log may have the name and the key in `input`. */
 export interface RowMessage {
   readonly type: 'rows';
-  readonly action: 'open' | 'propose' | 'query' | 'claim';
+  readonly action: 'open' | 'propose' | 'query' | 'cancel' | 'claim';
   readonly name: string;
   readonly input: Uint8Array;
   readonly timeoutMs: number;
+  /** Names a query that its caller may cancel. */
+  readonly ticket?: string;
 }
 
 /** The encoded `Outcomes` of one call. An error is data, so that it cannot be taken for one of the `ask` itself. */

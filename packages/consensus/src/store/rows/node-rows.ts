@@ -39,6 +39,8 @@ export class NodeRows {
   readonly #parts: NodeRowsParts;
   readonly #opening = new Map<string, Promise<RowKind>>();
   readonly #kinds = new Map<string, RowKind>();
+  /** The queries that can be cancelled, by their tickets. */
+  readonly #queries = new Map<string, AbortController>();
   /** Both are set before the node gets its first message. */
   #log!: RowsLog;
   #rows!: Promise<PrefixRows>;
@@ -73,11 +75,16 @@ export class NodeRows {
   }
 
   async receive(message: RowMessage): Promise<RowAnswer> {
+    const { action, ticket = '' } = message;
+    const query = action === 'query' && ticket !== '' ? new AbortController() : undefined;
+    if (query !== undefined) this.#queries.set(ticket, query);
     try {
-      return answerSome([null], await this.#serve(message));
+      return answerSome([null], await this.#serve(message, query?.signal));
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       return { code: error.code, message: error.message, details: error.details };
+    } finally {
+      this.#queries.delete(ticket);
     }
   }
 
@@ -97,7 +104,12 @@ export class NodeRows {
     }
   }
 
-  async #serve({ action, name, input, timeoutMs }: RowMessage): Promise<() => unknown> {
+  async #serve(message: RowMessage, signal: AbortSignal | undefined): Promise<() => unknown> {
+    const { action, name, input, timeoutMs, ticket = '' } = message;
+    if (action === 'cancel') {
+      this.#queries.get(ticket)?.abort(new CodedError('ERR_ABORTED', 'the caller has left', {}));
+      return () => null;
+    }
     const deadlineMs = this.#parts.clock.nowMs() + timeoutMs;
     const decoded = decodeCopy(input, typedLimits);
     this.link.ended.throwIfAborted();
@@ -107,7 +119,7 @@ export class NodeRows {
     }
     const kind = this.#kinds.get(name) ?? (await this.#within(timeoutMs, name, this.#open(name)));
     if (action === 'propose') return kind.propose(decoded, input.length, deadlineMs);
-    const answer = action === 'query' ? await kind.query(decoded, deadlineMs) : null;
+    const answer = action === 'query' ? await kind.query(decoded, deadlineMs, signal) : null;
     return () => answer;
   }
 

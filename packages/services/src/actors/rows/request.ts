@@ -1,6 +1,6 @@
 /** A call or a read that waits in a queue until it is answered, or its deadline passes. */
 import type { RowHost } from '@quorate/consensus/internal';
-import { CodedError } from '@quorate/core';
+import { CodedError, onAbort } from '@quorate/core';
 import { SharedDeadline } from '../../client/shared-deadline.ts';
 import { errorAtDeadline, othersWentFirst } from '../caller/call-errors.ts';
 
@@ -10,14 +10,18 @@ export class Request<Result> {
   awaits: 'rows' | 'turn' | 'timer' | 'commit' = 'rows';
   isSettled = false;
   readonly #host: RowHost;
-  readonly #deadline: SharedDeadline;
+  readonly #deadline: SharedDeadline | undefined;
+  readonly #unwatch: (() => void) | undefined;
   readonly #onEnd: () => void;
   #resolve!: (result: Result) => void;
   #reject!: (error: unknown) => void;
 
-  constructor(host: RowHost, deadlineMs: number, onEnd: () => void) {
+  /** @throws the reason of `signal`, if that has already aborted */
+  constructor(host: RowHost, deadlineMs: number, onEnd: () => void, signal?: AbortSignal) {
+    signal?.throwIfAborted();
     this.#host = host;
-    this.#deadline = new SharedDeadline(host.clock, deadlineMs, this);
+    if (Number.isFinite(deadlineMs)) this.#deadline = new SharedDeadline(host.clock, deadlineMs, this);
+    this.#unwatch = signal && onAbort(signal, () => this.reject(signal.reason));
     this.#onEnd = onEnd;
     this.promise = new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -51,7 +55,8 @@ export class Request<Result> {
   #end(): void {
     if (this.isSettled) return;
     this.isSettled = true;
-    this.#deadline.cancel();
+    this.#deadline?.cancel();
+    this.#unwatch?.();
     this.#onEnd();
   }
 }

@@ -1,4 +1,5 @@
 /** The app's side of actors in rows. It passes each call to the node, which keeps its deadline and knows its outcome. */
+import { randomUUID } from 'node:crypto';
 import {
   type ActorRef,
   CodedError,
@@ -78,8 +79,11 @@ export class RowClient {
   }
 
   #call(action: RowMessage['action'], name: string, input: unknown, options: CallOptions): Promise<unknown> {
-    const send = (call: WaitingCall): void =>
-      void this.#send(action, name, call).catch((error: unknown) => fail(call, error));
+    const send = (call: WaitingCall): void => {
+      if ('wait' in options && options.wait === true && options.timeoutMs === undefined)
+        call.deadlineMs = Number.POSITIVE_INFINITY;
+      this.#send(action, name, call).catch((error: unknown) => fail(call, error));
+    };
     return waitFor(
       input,
       options,
@@ -101,11 +105,14 @@ export class RowClient {
       if (timeoutMs <= 0)
         throw this.#unanswered('ERR_NO_QUORUM', 'no answer in time; the call had no effect');
       if (!this.#node.isOpen()) continue;
+      const ticket = action === 'query' && signal !== undefined ? randomUUID() : undefined;
+      const message: RowMessage = { type: 'rows', action, name, input, timeoutMs, ...(ticket && { ticket }) };
       let answer: RowAnswer;
       try {
         const limits = { timeoutMs: Math.min(timeoutMs + graceMs, askMsMax), ...(signal && { signal }) };
-        answer = await this.#actor.ask({ type: 'rows', action, name, input, timeoutMs }, limits);
+        answer = await this.#actor.ask(message, limits);
       } catch (error) {
+        if (ticket !== undefined && !stopped.aborted) this.#actor.tell({ ...message, action: 'cancel' });
         if (action !== 'propose' || hasCode(error, 'ERR_ABORTED')) continue;
         throw this.#unanswered('ERR_OUTCOME_UNKNOWN', `${messageOf(error)}; the call may still take effect`);
       }
