@@ -56,6 +56,17 @@ export interface RowChange extends Pick<ActorRow, 'tag' | 'migrations'> {
   readonly isRemoved: boolean;
 }
 
+/** A message as its sender stores it. */
+export interface RowPost {
+  readonly to: string;
+  readonly toId: Bytes;
+  /** 32 hexadecimal digits that stand for the sender and the receiver. */
+  readonly lane: string;
+  readonly body: Bytes;
+  /** The sender's id, if it has the same definition. */
+  readonly sender: Bytes | undefined;
+}
+
 /** Each key and wake needs a change of its actor, and counts only with it. */
 export interface RowBatch {
   readonly kind: number;

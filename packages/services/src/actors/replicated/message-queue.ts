@@ -15,14 +15,14 @@ export function reaches(load: Readonly<Load>, limit: Readonly<Load>): boolean {
   return load.count >= limit.count || load.bytes >= limit.bytes;
 }
 
-const messageFormat: ValueFormat<Message> = {
+export const messageFormat = {
   bytesOf: bytesOfMessage,
   pack: (message) => packFields([...rowOf(message), message.from]),
   unpack(row) {
     const fields = unpackFields(row);
     return messageFrom(fields.pop() as string, fields as unknown as MessageRow);
   },
-};
+} satisfies ValueFormat<Message>;
 
 export class MessageQueue {
   readonly load: Load;

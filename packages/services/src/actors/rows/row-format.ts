@@ -1,11 +1,15 @@
-/** How timers and the answers to idempotency keys are kept in their columns. This is a stored format. */
-import type { ActorRow } from '@quorate/consensus/internal';
+/** How timers, answers to idempotency keys, messages and jobs are kept in their columns. This is a stored format. */
+import { createHash } from 'node:crypto';
+import type { ActorRow, RowPost } from '@quorate/consensus/internal';
 import type { StoredValue } from '../../value.ts';
+import type { Message, OutboxJob, ReplyTo } from '../message.ts';
 import { type Actor, noTimers, type PendingTimer } from '../replicated/actor-table.ts';
+import { laneOf } from '../replicated/inbox.ts';
+import { messageFormat } from '../replicated/message-queue.ts';
 import type { PackedState } from '../replicated/packed-state.ts';
-import type { Bytes } from '../replicated/pages/bytes.ts';
+import { type Bytes, textKey } from '../replicated/pages/bytes.ts';
 import type { Answer } from '../replicated/pages/idempotency-keys.ts';
-import { packFields, unpackFields } from '../replicated/pages/rows.ts';
+import { packFields, packRow, unpackFields, unpackRow } from '../replicated/pages/rows.ts';
 
 export function actorOf({ state, timers, tag, migrations }: ActorRow): Actor {
   return { state: state as PackedState, timers: unpackTimers(timers), mark: [tag, migrations] };
@@ -32,3 +36,28 @@ export function unpackAnswer(packed: Bytes): Answer {
   const [fingerprint, result] = unpackFields(packed) as [string, StoredValue];
   return { fingerprint, result };
 }
+
+/** @param message has the name of its sender's definition */
+export function postOf(message: Message): RowPost {
+  const { from, fromId, to, toId } = message;
+  return {
+    to,
+    toId: textKey(toId),
+    lane: laneKeyOf(message),
+    body: messageFormat.pack(message),
+    sender: from === to ? textKey(fromId) : undefined,
+  };
+}
+
+/** It is a hash, because a name and two ids can be too long for an index. */
+export function laneKeyOf(pair: Parameters<typeof laneOf>[0]): string {
+  return createHash('sha256').update(laneOf(pair)).digest('hex').slice(0, 32);
+}
+
+export const unpackMessage: (body: Bytes) => Message = messageFormat.unpack;
+
+export const packJob: (job: OutboxJob) => Bytes = packRow;
+export const unpackJob: (body: Bytes) => OutboxJob = unpackRow;
+
+export const packReplyTo: (replyTo: ReplyTo) => Bytes = packRow;
+export const unpackReplyTo: (reply: Bytes) => ReplyTo = unpackRow;

@@ -16,3 +16,6 @@ export const isLate = `clock_timestamp() > now() + interval '1 s'`;
 export function bytesAt(place: string): string {
   return `substring(bytes FROM (${place}->>0)::int + 1 FOR (${place}->>1)::int)`;
 }
+
+/** For how long other instances leave a wake or a lane to the one that has claimed it. */
+export const claimMs = 2_000;

@@ -4,10 +4,9 @@
  *
  * Each search begins at a cursor, because dead entries gather at the start of its index until the next vacuum.
  */
-import { isLate, s } from './dialect.ts';
+import { claimMs, isLate, s } from './dialect.ts';
 import { isLivePlace } from './turns.ts';
 
-const claimMs = 2_000;
 /** An instance that yields leaves its expired claims to the others for this long, which covers the skew of their clocks. */
 const yieldMs = 7_000;
 /** A cursor stays this far behind the time, for claims that were yielded, slower clocks, and commits in flight. */

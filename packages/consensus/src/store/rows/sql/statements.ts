@@ -3,6 +3,7 @@ import { admission } from './admission.ts';
 import { commits } from './commits.ts';
 import { s, schemaName, settings } from './dialect.ts';
 import { kinds } from './kinds.ts';
+import { mail } from './mail.ts';
 import { polls } from './polls.ts';
 import { reads } from './reads.ts';
 import { tables } from './tables.ts';
@@ -27,7 +28,8 @@ BEGIN
     WHEN 'read' THEN result := ${s}.actor_read_1(request);
     WHEN 'list' THEN result := ${s}.actor_list_1(request);
     WHEN 'poll' THEN result := ${s}.actor_poll_1(me, request);
-    WHEN 'find' THEN result := to_json(${s}.actor_kind_1(caller->>'cluster', request->>'name'));
+    WHEN 'find' THEN result := (SELECT to_json(k.kind) FROM ${s}.actor_kinds k
+      WHERE k.cluster = caller->>'cluster' AND k.name = request->>'name' AND k.is_opened);
   END CASE;
   -- No lock keeps a DELETE out, so this follows the work, and undoes it.
   IF caller->>'markers' IS DISTINCT FROM ${s}.actor_markers_1(h) THEN RAISE 'a table of the actors was emptied or reloaded'; END IF;
@@ -52,7 +54,7 @@ const installation = `BEGIN ISOLATION LEVEL READ COMMITTED;
 DO $install$ BEGIN
 PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${schemaName}'));
 IF EXISTS (SELECT FROM pg_proc WHERE proname = 'actor_exchange_1' AND pronamespace = '${s}'::regnamespace) THEN RETURN; END IF;
-${[tables, kinds, admission, turns, reads, writes, commits, polls, exchange].join('\n')}
+${[tables, kinds, admission, turns, reads, mail, writes, commits, polls, exchange].join('\n')}
 END $install$;
 COMMIT;`;
 

@@ -61,8 +61,8 @@ BEGIN
   END IF;
   IF request->'wakes' <> '[]' THEN
     ${deleteFrom('wakes', `SELECT w.id FROM ${wakes} WHERE w.due IS NULL AND w.id ${counts}`)};
-    INSERT INTO ${s}.actor_wakes SELECT w.due, k, w.id FROM ${wakes} WHERE w.due IS NOT NULL AND w.id ${counts}
-      ON CONFLICT (kind, id) DO UPDATE SET due = excluded.due, claimer = NULL;
+    INSERT INTO ${s}.actor_wakes SELECT w.due, k, w.id, NULL, w.due FROM ${wakes} WHERE w.due IS NOT NULL AND w.id ${counts}
+      ON CONFLICT (kind, id) DO UPDATE SET due = excluded.due, since = excluded.due, claimer = NULL;
   END IF;
 
   IF request->'passed' <> '[]' THEN

@@ -1,0 +1,58 @@
+/** The routines for messages. The sender's commit inserts a message and the receiver's deletes it, so there are no couriers. */
+import { bytesAt, claimMs, s } from './dialect.ts';
+
+const taken = `jsonb_to_recordset(taken) x (number bigint, retry bigint, error jsonb),
+      LATERAL (SELECT ctid FROM ${s}.actor_messages o WHERE o.kind = k AND o.number = x.number LIMIT 1) place`;
+const sent = `jsonb_to_recordset(sent) x ("to" text, "toId" bytea, lane uuid, body jsonb, sender bytea, trace text,
+      "isClaimed" boolean, attempts int, retry bigint, error jsonb)`;
+
+export const mail = `
+CREATE FUNCTION ${s}.actor_reject_number_1() RETURNS bigint LANGUAGE plpgsql AS $$
+BEGIN
+  RAISE check_violation USING MESSAGE = 'the sequence of actor_messages is behind its table, as after a logical replication. '
+    'Raise the sequences of actor_messages, actor_jobs and actor_collections to their values on the former server';
+END $$;
+
+-- Deletes the taken messages of the kind, or notes their errors, and adds the sent ones in their order. The caller has locked
+-- the receivers of the former and the senders of the latter. "kinds" has the number of each name that is sent to.
+CREATE FUNCTION ${s}.actor_mail_1(k int, taken jsonb, kinds jsonb, sent jsonb, bytes bytea, t bigint) RETURNS void LANGUAGE plpgsql AS $$
+#variable_conflict use_variable
+DECLARE served uuid[];
+BEGIN
+  -- A sender and its receiver can wait for each other at their lane. One statement locks all lanes in order, against deadlocks.
+  WITH handled AS (DELETE FROM ${s}.actor_messages m USING ${taken}
+      WHERE x.error IS NULL AND m.ctid = place.ctid RETURNING m.lane, octet_length(m.body) AS size),
+    failed AS (UPDATE ${s}.actor_messages m SET attempts = m.attempts + 1, retry = x.retry, error = ${bytesAt('x.error')} FROM ${taken}
+      WHERE x.error IS NOT NULL AND m.ctid = place.ctid RETURNING m.lane),
+    given AS (SELECT (kinds->>x."to")::int AS kind, x.* FROM ${sent}),
+    added AS (INSERT INTO ${s}.actor_messages AS m (made, kind, lane, body, sender, trace, attempts, retry, error)
+      SELECT t, x.kind, x.lane, ${bytesAt('x.body')}, x.sender, x.trace, coalesce(x.attempts, 0), x.retry, ${bytesAt('x.error')}
+      FROM given x RETURNING m.kind, m.lane, m.number, octet_length(m.body) AS size),
+    parts (kind, lane, count, size, number, id, retry, due) AS (
+      SELECT kind, lane, 0, 0, NULL::bigint, "toId", retry, t + CASE WHEN "isClaimed" THEN ${claimMs} ELSE 0 END FROM given
+      UNION ALL SELECT kind, lane, 1, size, number, NULL, NULL, NULL FROM added
+      UNION ALL SELECT k, lane, -1, -size, NULL, NULL, NULL, NULL FROM handled
+      UNION ALL SELECT k, lane, 0, 0, NULL, NULL, NULL, NULL FROM failed),
+    summed AS (INSERT INTO ${s}.actor_lanes AS l
+      SELECT coalesce(min(number), 0), coalesce(max(number), 0), coalesce(max(retry), 0), sum(size), sum(count), kind, lane,
+        coalesce(max(retry), min(due)), (array_agg(id) FILTER (WHERE id IS NOT NULL))[1]
+      FROM parts GROUP BY kind, lane ORDER BY kind, lane
+      ON CONFLICT (kind, lane) DO UPDATE SET count = l.count + excluded.count, bytes = l.bytes + excluded.bytes,
+        last = CASE WHEN excluded.first BETWEEN 1 AND l.last THEN ${s}.actor_reject_number_1() ELSE greatest(l.last, excluded.last) END)
+  SELECT ARRAY(SELECT lane FROM handled UNION SELECT lane FROM failed) INTO served;
+  IF served = '{}' THEN RETURN; END IF;
+
+  -- This statement also sees the messages of a sender for which the previous one has waited.
+  WITH lanes AS MATERIALIZED (SELECT l.* FROM unnest(served) u (lane),
+      LATERAL (SELECT ctid AS place, count FROM ${s}.actor_lanes o WHERE o.kind = k AND o.lane = u.lane LIMIT 1) l),
+    emptied AS (DELETE FROM ${s}.actor_lanes WHERE ctid = ANY (ARRAY(SELECT place FROM lanes WHERE count = 0)))
+  UPDATE ${s}.actor_lanes l SET claimer = NULL, (first, retry, due) = (
+      SELECT m.number, coalesce(m.retry, 0), coalesce(m.retry, t + ${claimMs}) ${messagesOf('l')} LIMIT 1)
+    WHERE ctid = ANY (ARRAY(SELECT place FROM lanes WHERE count > 0));
+END $$;`;
+
+/** The messages `m` of a lane, in order. With `lane =`, the primary key would have that order too, and could be chosen. */
+export function messagesOf(lane: string): string {
+  return `FROM ${s}.actor_messages m WHERE m.kind = ${lane}.kind AND (m.lane, m.number) >= (${lane}.lane, ${lane}.first)
+        AND m.lane <= ${lane}.lane ORDER BY m.lane, m.number`;
+}
