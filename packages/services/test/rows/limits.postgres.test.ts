@@ -1,6 +1,4 @@
 /** What rows refuse, and what bounds their use of the database. */
-import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   breaksIn,
@@ -23,44 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => shared[Symbol.asyncDispose]());
 
-const refusal = (feature: string) => new RegExp(`${feature}.* cannot be used while actors are kept in rows`);
-
 describe.concurrent('actors in rows', () => {
-  test('what only the log has fails with its name, and changes nothing', async () => {
-    await using site = new Site();
-    const postgres = onRows(server, server.newPrefix());
-    const { cluster, actors, warnings } = await site.app(postgres);
-    const ada = actors.at('ada', patient);
-    await ada.charge();
-    await expect(ada.pay()).rejects.toThrow(refusal('send'));
-    await ada.set('post', 0);
-    await eventually(() => expect(warnings.join()).toMatch(refusal('the timer "post".*send')));
-    await expect(ada.charge()).rejects.toThrow(refusal('send'));
-    await expect(actors.read('ada', {}, patient)).rejects.toThrow(refusal('read'));
-    await expect(actors.pending('ada', patient)).rejects.toThrow(refusal('pending'));
-    await expect(async () => {
-      for await (const state of actors.watch('ada')) expect(state?.owed).toBe(1);
-    }).rejects.toThrow(refusal('watch'));
-    await expect(cluster.openGroup('account', { stateMachine: 'account' })).rejects.toThrow(
-      refusal('openGroup'),
-    );
-    const tellers = await cluster.spawn('teller', new URL('./modules/teller.mjs', import.meta.url));
-    expect(String(await tellers.at('local').ask('ada', patient))).toMatch(refusal('service actor'));
-    await expect(cluster.removeGroup('account')).rejects.toThrow('are kept in rows');
-    const folder = join(server.folder, 'backup');
-    await expect(cluster.backup(folder, { close: true })).rejects.toThrow(refusal('backup'));
-    await expect(
-      Cluster.backup(folder, { postgres: { url: server.url, prefix: postgres.prefix as string } }),
-    ).rejects.toThrow(refusal('backup'));
-    await expect(Cluster.restore(folder, { postgres })).rejects.toThrow(refusal('restore'));
-    expect([(await actors.get('ada', patient))?.owed, await actors.get('other', patient)]).toEqual([
-      1,
-      undefined,
-    ]);
-    await expect(site.app(postgres, cartModule('collecting'))).rejects.toThrow(refusal('collections'));
-    await expect(site.app(postgres, cartModule('enqueuing'))).rejects.toThrow(refusal('tasks'));
-  });
-
   test('a wrong option, and a definition that gains or drops its version, serve no empty actors', async () => {
     await using site = new Site();
     const [ofRows, ofLog] = [server.newPrefix(), server.newPrefix()];

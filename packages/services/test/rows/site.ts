@@ -38,9 +38,8 @@ export interface App<Actors = Accounts> {
   readonly warnings: readonly string[];
 }
 
-/** The option is not part of the public types. */
 export function onRows(target: Target, more: object = {}): PostgresOptions {
-  return { url: urlOf(target), ...{ actors: 'rows' }, ...more };
+  return { url: urlOf(target), actors: 'rows', ...more };
 }
 
 export function times<Result>(count: number, work: (at: number) => Promise<Result>): Promise<Result[]> {

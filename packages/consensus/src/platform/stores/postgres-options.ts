@@ -32,26 +32,40 @@ export interface PostgresOptions {
    * does not upgrade while the old instances are cut off from the database. Default 0.
    */
   readonly upgradeDelayMs?: number;
+  /**
+   * Where durable actors without `version` are kept. With `log`, every instance loads all of them. With `rows`, each is a
+   * row that is read when it is called, so they can outgrow an instance. It is recorded when the prefix is created, and
+   * only a backup and a restore can change it. Default `log`.
+   */
+  readonly actors?: 'log' | 'rows';
+  /**
+   * With `actors: 'rows'`, how many connections an instance uses while the database reads actors from its disk. At least 2,
+   * which an idle instance holds. Default 10.
+   */
+  readonly connectionsMax?: number;
 }
 
 export interface CheckedPostgresOptions extends PostgresOptions {
   readonly url: string;
   readonly schema: string;
   readonly prefix: string;
-  /** @internal Keeps each actor without `version` in a row of its own. It is recorded when the prefix is created. */
-  readonly actors?: 'rows';
-  /** @internal With rows, how many connections an instance uses for actors that are not cached. Default 10. */
-  readonly connectionsMax?: number;
 }
 
 const option = 'storage.postgres';
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
-  const names = ['url', 'schema', 'prefix', 'scratchDirectory', 'passwordFile', 'upgradeDelayMs'] as const;
+  const names = [
+    'url',
+    'schema',
+    'prefix',
+    'scratchDirectory',
+    'passwordFile',
+    'upgradeDelayMs',
+    'actors',
+    'connectionsMax',
+  ] as const;
   const given = typeof options === 'object' && !(options instanceof URL) ? options : { url: options };
-  // Rows lack some features of actors, so no error offers their options.
-  const isWithRows = (given as { readonly actors?: unknown } | null)?.actors === 'rows';
   const {
     url,
     schema = 'quorate',
@@ -61,12 +75,14 @@ export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
     upgradeDelayMs,
     actors,
     connectionsMax,
-  } = fieldsOf(option, given, isWithRows ? [...names, 'actors', 'connectionsMax'] : names);
+  } = fieldsOf(option, given, names);
   if (typeof url !== 'string' || endpointOf(url) === '') {
     const allowed =
       'a string such as postgres://USER@HOST/DATABASE, with special characters in the password percent-encoded';
     throw optionInvalid(option, url === undefined || url === '' ? url : hidden, allowed);
   }
+  if (actors !== undefined && actors !== 'log' && actors !== 'rows')
+    throw optionInvalid(`${option}.actors`, actors, "'log' or 'rows'");
   return {
     url,
     schema: checkSchema(`${option}.schema`, schema),

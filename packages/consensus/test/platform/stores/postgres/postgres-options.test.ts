@@ -40,6 +40,8 @@ test.each([
   [{ url, prefix: "/it's" }, '.prefix'],
   [{ url, scratchDirectory: '' }, '.scratchDirectory'],
   [{ url, upgradeDelayMs: -1 }, '.upgradeDelayMs'],
+  [{ url, actors: 'row' }, '.actors'],
+  [{ url, actors: 'rows', connectionsMax: 1 }, '.connectionsMax'],
   [{ url, password: 'hunter2' }, '.password'],
 ])('%j is rejected without showing the password', (options, path) => {
   const check = () => checkPostgresOptions(options);
