@@ -173,7 +173,7 @@ test('calls name each cause, and resume when it ends', async () => {
   });
   const writers = new Writers([instance], { fillBytes: 12 });
   const alter = (...texts: string[]) =>
-    server.tool('psql', '--dbname=postgres', ...texts.map((text) => `--command=${text}`));
+    server.tool('psql', '--dbname=template1', ...texts.map((text) => `--command=${text}`));
   const outage = async (begin: () => unknown, cause: RegExp, end: () => unknown): Promise<void> => {
     await writers.progress();
     await begin();

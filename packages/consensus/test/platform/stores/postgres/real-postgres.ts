@@ -2,14 +2,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import pg from 'pg';
 import { freePorts } from '../../../../../bench/dist/free-ports.js';
 import { type Member, type Server, startMember } from '../../../../../bench/dist/peers/member-processes.js';
 import {
-  createData,
   planPostgres,
+  postgresPassword,
   postgresServerIn,
   runTool,
 } from '../../../../../bench/dist/peers/postgres-server.js';
+import { createImage, unpackImage } from './data-image.ts';
 
 export { eventually, patient } from '../etcd/real-etcd.ts';
 
@@ -22,6 +24,18 @@ export function urlOf(
 ): string {
   return `postgres://${user}:${password}@127.0.0.1:${port}/${database}?sslmode=disable`;
 }
+
+/** The defaults of the role are the least suitable ones. Each further database would add 300 files to every server. */
+const setup = [
+  `CREATE ROLE shop LOGIN PASSWORD '${password}'`,
+  'ALTER ROLE shop SET synchronous_commit = off',
+  'ALTER ROLE shop SET default_transaction_isolation = serializable',
+  'ALTER DATABASE postgres RENAME TO shop',
+  'ALTER DATABASE shop OWNER TO shop',
+  'ALTER DATABASE template0 IS_TEMPLATE false',
+  'DROP DATABASE template0',
+];
+let image: Promise<Buffer> | undefined;
 
 export class RealPostgres implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), 'quorate-postgres-'));
@@ -37,18 +51,12 @@ export class RealPostgres implements AsyncDisposable {
     this.port = port;
   }
 
-  /** The defaults of the role are the least suitable ones. */
+  /** All servers of a process have the same system identifier. */
   static start(...settings: string[]): Promise<RealPostgres> {
     return RealPostgres.#with(async (server) => {
-      await createData(server.#server, server.data);
+      image ??= createImage(setup);
+      await unpackImage(server.#server, await image);
       await server.restart(...settings);
-      await server.tool(
-        'psql',
-        '--dbname=postgres',
-        `--command=CREATE ROLE shop LOGIN PASSWORD '${password}'; ALTER ROLE shop SET synchronous_commit = off;
-          ALTER ROLE shop SET default_transaction_isolation = serializable`,
-        '--command=CREATE DATABASE shop OWNER shop',
-      );
     });
   }
 
@@ -127,10 +135,24 @@ export class RealPostgres implements AsyncDisposable {
     await this.#member?.stop();
   }
 
-  /** Runs the statements as the superuser. @returns their output */
+  /** Runs the statements in one session of the superuser. @returns their rows, as `psql -At` prints them */
   async sql(...texts: string[]): Promise<string> {
-    const flags = ['-XAtq', '--set=ON_ERROR_STOP=1', '--dbname=shop'];
-    return (await this.tool('psql', ...flags, ...texts.map((text) => `--command=${text}`))).trim();
+    const client = new pg.Client({
+      connectionString: `postgres://postgres:${postgresPassword}@127.0.0.1:${this.port}/shop?sslmode=disable`,
+      types: { getTypeParser: () => String },
+    });
+    await client.on('error', () => undefined).connect();
+    try {
+      const results = [];
+      for (const text of texts) results.push(await client.query({ text, rowMode: 'array' }));
+      return results
+        .flat()
+        .flatMap(({ rows }) => rows.map((row) => row.join('|')))
+        .join('\n')
+        .trim();
+    } finally {
+      await client.end();
+    }
   }
 
   async set(name: string, value: string): Promise<void> {
