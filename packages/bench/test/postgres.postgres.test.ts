@@ -1,4 +1,4 @@
-/** `quorate-bench postgres` starts its own server, and measures both systems. */
+/** `quorate-bench postgres` starts its own server, and measures the log, the rows and plain transactions. */
 import { expect, test } from 'vitest';
 import { measurePostgres } from '../dist/postgres/measure-postgres.js';
 
@@ -7,6 +7,14 @@ test('each row has the rates of the actors and of the transactions, whose sums w
   const positive = expect.toSatisfy((rate: number) => rate > 0);
   expect(await measurePostgres(conditions, () => undefined)).toMatchObject({
     server: expect.stringMatching(/^PostgreSQL \d+/),
-    rows: [{ instances: 2, clients: 4, perSecond: positive, baselinePerSecond: positive }],
+    rows: [
+      {
+        instances: 2,
+        clients: 4,
+        perSecond: positive,
+        baselinePerSecond: positive,
+        inRows: { perSecond: positive },
+      },
+    ],
   });
 });

@@ -13,10 +13,11 @@ interface PostgresFlags {
   readonly duration: number;
 }
 
-const difference = `Each call raises a random one of ${showCount(counters)} counters: a durable actor, or a row in
-BEGIN, SELECT FOR UPDATE, UPDATE and COMMIT. Each instance has the stated
-number of clients, and for the rows a pool of ${poolSize} connections. The rates are
-those of all instances together, which run in this process and share its CPUs.`;
+const difference = `Each call raises a random one of ${showCount(counters)} counters: a durable actor in the log,
+one in rows, or a plain row in BEGIN, SELECT FOR UPDATE, UPDATE and COMMIT.
+The ratios are to these transactions. Each instance has the stated number of
+clients, and up to ${poolSize} connections. The rates are those of all instances
+together, which run in this process and share its CPUs.`;
 
 const notes = `
 ${difference}
@@ -31,7 +32,7 @@ Example:
 
 export const postgresCommand = defineMeasurement({
   name: 'postgres',
-  description: 'Compare durable actors on PostgreSQL with a transaction for each call.',
+  description: 'Compare actors in PostgreSQL, as a log and as rows, with transactions.',
   notes,
   options: [
     option('--clients <list>', 'calls in flight at each instance', list(clientCount), '1,64,1024'),
@@ -48,9 +49,11 @@ export const postgresCommand = defineMeasurement({
     renderTable<PostgresRow>(
       [label('instances', ({ instances }) => String(instances)), clientsColumn],
       [
-        figure('actor\ncalls/s', ({ perSecond }) => showCount(perSecond)),
         figure('transactions\nper second', ({ baselinePerSecond }) => showCount(baselinePerSecond)),
-        figure('ratio', ({ ratio }) => ratio.toFixed(2)),
+        figure('log\ncalls/s', ({ perSecond }) => showCount(perSecond)),
+        figure('log\nratio', ({ ratio }) => ratio.toFixed(2)),
+        figure('rows\ncalls/s', ({ inRows }) => showCount(inRows.perSecond)),
+        figure('rows\nratio', ({ inRows }) => inRows.ratio.toFixed(2)),
       ],
       rows,
     ),

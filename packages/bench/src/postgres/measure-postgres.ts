@@ -1,13 +1,12 @@
-/** Measures calls of durable actors on PostgreSQL against one transaction for each call, on the same server. */
+/** Measures durable actors in the log and in rows against one transaction for each call, on the same server. */
 import { randomInt } from 'node:crypto';
-import { Cluster } from '@quorate/consensus';
+import { Cluster, type PostgresOptions } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { DurableActors } from '@quorate/services';
 import type * as Pg from 'pg';
 import { unhurried } from '../actors/durable/measure-durable.ts';
-import { type Comparison, compare } from '../actors/durable/measure-effects.ts';
 import player from '../actors/durable/player.ts';
-import type { RatioRow } from '../actors/durable/result.ts';
+import { type Ratio, ratioOf, takeTurns } from '../actors/durable/ratios.ts';
 import { withStarted, withTemporaryDirectory } from '../cleanup.ts';
 import { measureInstances } from '../measurement/turn.ts';
 import { isInstalled, loadClient } from '../peers/client-packages.ts';
@@ -25,9 +24,11 @@ export interface PostgresConditions {
   readonly durationMs: number;
 }
 
-export interface PostgresRow extends Omit<RatioRow, 'name' | 'target'> {
+/** Its own rates are those of the actors in the log. */
+export interface PostgresRow extends Ratio {
   readonly instances: number;
   readonly clients: number;
+  readonly inRows: Ratio;
 }
 
 /** Many counters, of which a call raises a random one. */
@@ -40,8 +41,8 @@ interface Counters {
 export function measurePostgres(conditions: PostgresConditions, onProgress: OnProgress) {
   if (!isInstalled('pg'))
     throw new CodedError('ERR_MODULE_INVALID', 'this needs one more package: npm install pg');
-  // Each instance has a pool, and up to two connections of Quorate. The rest is PostgreSQL's default.
-  const connectionsMax = 100 + (poolSize + 2) * Math.max(...conditions.instances);
+  // Each instance has a pool, as many connections for the rows, and up to two for the log. The rest is PostgreSQL's default.
+  const connectionsMax = 100 + (2 * poolSize + 2) * Math.max(...conditions.instances);
   return withTemporaryDirectory('postgres', (directory) =>
     withPostgres(
       directory,
@@ -51,13 +52,16 @@ export function measurePostgres(conditions: PostgresConditions, onProgress: OnPr
         for (const [at, instances] of conditions.instances.entries()) {
           const share: OnProgress = (done, note) =>
             onProgress((at + done) / conditions.instances.length, note);
-          await withRows(url, instances, (inRows, version) =>
-            withActors({ url, prefix: `/bench-${at}` }, instances, async (inActors) => {
-              server = `PostgreSQL ${version}`;
-              const measured = await compareCounters(inActors, inRows, conditions, share);
-              rows.push(...measured.map((row) => ({ instances, ...row })));
-            }),
-          );
+          const forRows = { url, prefix: `/rows-${at}`, actors: 'rows', connectionsMax: poolSize } as const;
+          const measured = await withTransactions(url, instances, (plain, version) => {
+            server = `PostgreSQL ${version}`;
+            return withActors({ url, prefix: `/log-${at}` }, instances, (inLog) =>
+              withActors(forRows, instances, (inRows) =>
+                compareCounters({ inLog, plain, inRows }, conditions, share),
+              ),
+            );
+          });
+          rows.push(...measured.map((row) => ({ instances, ...row })));
         }
         return { server, rows };
       },
@@ -67,8 +71,7 @@ export function measurePostgres(conditions: PostgresConditions, onProgress: OnPr
 }
 
 async function compareCounters(
-  inActors: Counters,
-  inRows: Counters,
+  { inLog, plain, inRows }: Readonly<Record<'inLog' | 'plain' | 'inRows', Counters>>,
   conditions: PostgresConditions,
   onProgress: OnProgress,
 ) {
@@ -80,22 +83,23 @@ async function compareCounters(
     };
     return measureInstances(system.instances, call, { clients, durationMs });
   };
-  const comparisons = conditions.clients.map(
-    (clients): Comparison => [`${clients} in flight`, 0, load(inActors, clients), load(inRows, clients)],
-  );
-  const rows = await compare(comparisons, conditions, onProgress);
+  const rows: Omit<PostgresRow, 'instances'>[] = [];
+  for (const clients of conditions.clients) {
+    const loads = { log: load(inLog, clients), baseline: load(plain, clients), rows: load(inRows, clients) };
+    const rates = await takeTurns(loads, conditions, (done) =>
+      onProgress((rows.length + done) / conditions.clients.length, `${clients} in flight`),
+    );
+    rows.push({ clients, ...ratioOf(rates, 'log'), inRows: ratioOf(rates, 'rows') });
+  }
   for (const [system, count] of calls) {
     const sum = await system.sum();
     if (sum !== count)
       throw new CodedError('ERR_STATE_DIVERGED', `${count} calls have raised the counters by ${sum}`);
   }
-  return rows.map(({ name: _, target: __, ...row }, at) => ({
-    clients: conditions.clients[at] ?? 0,
-    ...row,
-  }));
+  return rows;
 }
 
-function withRows<T>(
+function withTransactions<T>(
   url: string,
   instances: number,
   work: (system: Counters, version: string) => Promise<T>,
@@ -142,7 +146,7 @@ function openPlayers(cluster: Cluster) {
 }
 
 function withActors<T>(
-  postgres: { readonly url: string; readonly prefix: string },
+  postgres: PostgresOptions,
   instances: number,
   work: (system: Counters) => Promise<T>,
   started: readonly Players[] = [],

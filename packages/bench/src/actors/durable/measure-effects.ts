@@ -3,19 +3,17 @@ import { Cluster, type ClusterOptions } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { DurableActors } from '@quorate/services';
 import { withStarted, withTemporaryDirectory } from '../../cleanup.ts';
-import { median } from '../../measurement/samples.ts';
 import { measureInstances } from '../../measurement/turn.ts';
 import { etcd, withEtcd } from '../../peers/etcd.ts';
 import type { OnProgress } from '../../progress.ts';
-import { type DurableConditions, fewActors, unhurried, warmUpRounds } from './measure-durable.ts';
+import { type DurableConditions, fewActors, unhurried } from './measure-durable.ts';
 import player, { type Team } from './player.ts';
+import { type Load, ratioOf, takeTurns } from './ratios.ts';
 import type { EffectFigures, RatioRow } from './result.ts';
 import versionedPlayer from './versioned-player.ts';
 
 type Instance = Awaited<ReturnType<typeof openPlayers>>;
-/** Runs one turn, and returns its rate per second. */
-type Load = (durationMs: number) => Promise<number>;
-export type Comparison = readonly [name: string, target: number, load: Load, baseline: Load];
+type Comparison = readonly [name: string, target: number, load: Load, baseline: Load];
 
 const playerUrl = new URL('./player.js', import.meta.url);
 const stateMachines = {
@@ -90,29 +88,17 @@ function callsOfBothKinds(instances: readonly Instance[], clients: number, actor
   return [callsOf('home'), callsOf('versioned')];
 }
 
-export async function compare(
+async function compare(
   comparisons: readonly Comparison[],
-  { rounds, durationMs }: Pick<DurableConditions, 'rounds' | 'durationMs'>,
+  conditions: DurableConditions,
   onProgress: OnProgress,
 ): Promise<RatioRow[]> {
   const rows: RatioRow[] = [];
   for (const [name, target, load, baseline] of comparisons) {
-    const turns: RatioRow['turns'][number][] = [];
-    for (let round = -Math.min(warmUpRounds, rounds); round < rounds; round++) {
-      onProgress((rows.length + Math.max(round, 0) / rounds) / comparisons.length, name);
-      const before = round % 2 === 0 ? await baseline(durationMs) : undefined;
-      const perSecond = await load(durationMs);
-      const baselinePerSecond = before ?? (await baseline(durationMs));
-      if (round >= 0) turns.push({ perSecond, baselinePerSecond });
-    }
-    rows.push({
-      name,
-      target,
-      perSecond: median(turns.map((turn) => turn.perSecond)),
-      baselinePerSecond: median(turns.map((turn) => turn.baselinePerSecond)),
-      ratio: median(turns.map((turn) => turn.perSecond / turn.baselinePerSecond)),
-      turns,
-    });
+    const rates = await takeTurns({ baseline, load }, conditions, (done) =>
+      onProgress((rows.length + done) / comparisons.length, name),
+    );
+    rows.push({ name, target, ...ratioOf(rates, 'load') });
   }
   return rows;
 }
