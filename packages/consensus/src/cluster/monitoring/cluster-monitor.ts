@@ -19,7 +19,10 @@ import { wrongClocks } from './wrong-clocks.ts';
 
 /** The result of `Cluster.metrics`. Everything outside `nodes` is counted by this process, across all groups. */
 export interface ClusterMetrics {
-  /** Commands that were answered. The latency is from the sending of a batch to its answer, retries included. */
+  /**
+   * Commands that were answered. The latency is from the sending of a batch to its answer, retries included. A call that
+   * a busy durable actor postpones is sent as a new command, so its whole duration is only in `Cluster.prometheus`.
+   */
   readonly commands: OperationMetrics;
   /** Queries that were answered, without those that `wait`. */
   readonly reads: OperationMetrics;

@@ -57,8 +57,8 @@ export interface ClusterOptions extends NetworkOptions {
   /** The modules of custom protocols, by key. The log holds only the key, so every member needs the same keys. */
   readonly protocols?: Readonly<Record<string, URL>>;
   /**
-   * With `multi-paxos`: how many acceptors must accept a value. With fewer than a majority, writes wait for fewer disks
-   * and elections need more members. Default: a majority.
+   * With `multi-paxos`, or a custom protocol with flexible quorums: how many acceptors must accept a value. With fewer
+   * than a majority, writes wait for fewer disks and elections need more members. Default: a majority.
    */
   readonly acceptQuorum?: number;
   /**
