@@ -6,6 +6,9 @@ Use it if the app's role may not create tables. Run the output as a role that
 may, and grant the app's role USAGE on the schema, and SELECT, INSERT, UPDATE
 and DELETE on its tables. Running it again changes nothing.
 
+The output includes the tables for storage.postgres.actors: 'rows'. To add them
+to a schema that is in use, run it there, and repeat the grants.
+
 Example:
   quorate schema > quorate.sql`;
 
@@ -16,7 +19,7 @@ export function addSchema(program: Command): void {
     .argument('[name]', 'the option storage.postgres.schema', 'quorate')
     .addHelpText('after', help)
     .action(async (name: string) => {
-      const { checkSchema, statementsFor } = await import('@quorate/consensus/internal');
-      process.stdout.write(`${statementsFor(checkSchema('name', name)).install}\n`);
+      const { checkSchema, schemaScriptFor } = await import('@quorate/consensus/internal');
+      process.stdout.write(await schemaScriptFor(checkSchema('name', name)));
     });
 }

@@ -1,18 +1,6 @@
 /** What rows refuse, and what bounds their use of the database. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import {
-  breaksIn,
-  type Carts,
-  cartModule,
-  eventually,
-  onRows,
-  open,
-  patient,
-  type RealPostgres,
-  Site,
-  times,
-  until,
-} from './site.ts';
+import { breaksIn, eventually, onRows, patient, type RealPostgres, Site, times, until } from './site.ts';
 
 const shared = new Site();
 let server: RealPostgres;
@@ -22,31 +10,6 @@ beforeAll(async () => {
 afterAll(() => shared[Symbol.asyncDispose]());
 
 describe.concurrent('actors in rows', () => {
-  test('a wrong option, and a definition that gains or drops its version, serve no empty actors', async () => {
-    await using site = new Site();
-    const [ofRows, ofLog] = [server.newPrefix(), server.newPrefix()];
-    const [plain, versioned] = [cartModule('first'), cartModule('versioned')];
-    const before = await site.app<Carts>(onRows(server, ofRows), plain, {
-      stateMachines: { account: plain, old: versioned },
-    });
-    await before.actors.at('ada', patient).add();
-    expect(
-      await (await open<Carts>(before.cluster, versioned, patient, 'old')).at('ada', patient).add(),
-    ).toBe(1);
-    await before.cluster.stop();
-    await site.start(ofLog);
-    await expect(site.start(ofRows)).rejects.toThrow("set storage.postgres.actors to 'rows'");
-    await expect(site.start(onRows(server, ofLog))).rejects.toThrow('omit storage.postgres.actors');
-    await expect(site.start(onRows(server, { connectionsMax: 1 }))).rejects.toThrow('at least 2');
-    const { cluster } = await site.start(onRows(server, ofRows), plain, {
-      stateMachines: { account: versioned, old: plain },
-    });
-    await expect(open(cluster, versioned)).rejects.toThrow('has gained a version');
-    await expect(open(cluster, plain, patient, 'old')).rejects.toThrow('is a group in the log');
-    const apart = await site.app<Carts>(onRows(server, server.newPrefix()), plain);
-    expect(await apart.actors.get('ada', patient)).toBeUndefined();
-  });
-
   test('a full disk fails a call at once, and no statement holds an id or a name', async () => {
     await using site = new Site();
     const { actors } = await site.app(onRows(server, { schema: 'full' }));

@@ -60,8 +60,10 @@ export async function makeSynchronous(primary: RealPostgres): Promise<void> {
   await until(primary, "bool_or(sync_state = 'sync') FROM pg_stat_replication");
 }
 
-export async function breaksIn(server: RealPostgres): Promise<number> {
-  return Number(await server.sql("SELECT sum(jsonb_array_length(standing->'breaks')) FROM quorate.prefixes"));
+export async function breaksIn(server: RealPostgres, schema = 'quorate'): Promise<number> {
+  return Number(
+    await server.sql(`SELECT sum(jsonb_array_length(standing->'breaks')) FROM ${schema}.prefixes`),
+  );
 }
 
 export class Site implements AsyncDisposable {

@@ -107,7 +107,7 @@ export function requireSameHome(keys: Keys, { identity }: Prefix, hasRows: boole
   const cure = hasRows
     ? 'the log: omit storage.postgres.actors'
     : "rows: set storage.postgres.actors to 'rows'";
-  const line = `the data under ${keys.root} keeps its actors in ${cure}, or use another prefix`;
+  const line = `the data under ${keys.root} keeps its actors in ${cure}, or move them to another prefix by a backup and a restore`;
   throw new CodedError('ERR_FOREIGN_DATA', line, { key: keys.id });
 }
 

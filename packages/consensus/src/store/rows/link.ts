@@ -1,7 +1,7 @@
 /** The connection of the rows. It sends one statement at a time, repeats it until it has an answer, and passes over no loss. */
 import { CodedError } from '@quorate/core';
 import { retry, Turns } from '@quorate/core/internal';
-import { Connection, type ConnectionParts } from '../../platform/stores/postgres/connection.ts';
+import type { Connection, ConnectionParts } from '../../platform/stores/postgres/connection.ts';
 import { eraOf, judge } from '../../platform/stores/postgres/continuity.ts';
 import { breakError } from '../../platform/stores/postgres/database.ts';
 import { failureOf, postgresError } from '../../platform/stores/postgres/postgres-failure.ts';
@@ -9,9 +9,11 @@ import { RenewedConnection } from '../../platform/stores/postgres/renewed-connec
 import { statementsFor } from '../../platform/stores/postgres/schema.ts';
 import { endpointOf } from '../../platform/stores/postgres-options.ts';
 import type { Prefix } from '../log/open-prefix.ts';
+import { foundRows } from './founding.ts';
+import { restoreAdvice } from './sql/seals.ts';
 import { type Routine, type RowStatements, rowStatementsFor } from './sql/statements.ts';
 import { type ColdPages, Warmers } from './warmers.ts';
-import { type Check, type Count, notWhole, type Pass, Witness } from './witness.ts';
+import { type Check, type Count, type Pass, Witness } from './witness.ts';
 
 export interface LinkParts extends ConnectionParts {
   /** Differs for each thread that has ever run. */
@@ -98,18 +100,8 @@ export class Link {
     return isSlow ? `is waiting for PostgreSQL at ${this.#endpoint}` : undefined;
   }
 
-  /** Only a new prefix creates the tables. For any other, that would turn missing actors into empty ones. */
-  async found(cluster: string): Promise<void> {
-    let connection: Connection | undefined;
-    try {
-      connection = new Connection(this.#parts);
-      await connection.send(this.#statements.install);
-      await connection.send(this.#statements.found, [cluster]);
-    } catch (error) {
-      throw failureOf(this.#endpoint, error);
-    } finally {
-      connection?.close();
-    }
+  found(cluster: string): Promise<void> {
+    return foundRows(this.#parts, cluster);
   }
 
   /** The log has met another server, so this connection may lead to a deposed one, and must learn nothing more from it. */
@@ -189,7 +181,7 @@ export class Link {
   /** Gets a pass, or records a break. Takeovers are left to the log's store, and the pass admits nothing during one. */
   async #check({ identity, id, breaks }: Prefix, connection: Connection): Promise<Admission> {
     const { prefix } = this.#parts.options;
-    const { facts, pass, home, markers, isWhole, hasSeen } = await this.#witness.check(
+    const { facts, pass, home, markers, damage, hasSeen } = await this.#witness.check(
       connection,
       identity.id,
     );
@@ -198,7 +190,8 @@ export class Link {
     // Tables with new files have new markers even if nothing was lost, as after a move by pg_dump.
     const isReloaded = pass?.files === before?.pass.files && markers !== before?.markers;
     if (pass !== null && pass.era > era) this.end(breakError(this.#endpoint));
-    else if (pass === null || markers === null || !isWhole) throw new Error(notWhole);
+    else if (pass === null || markers === null || damage !== null)
+      throw new Error(damage ?? `the rows of ${prefix} are missing. ${restoreAdvice}`);
     else if (!hasSeen || isReloaded || pass.era < era) {
       await this.#recordBreak(connection, facts, era);
       throw new Error('the server lacks a commit that this instance has seen');

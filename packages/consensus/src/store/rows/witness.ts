@@ -19,12 +19,10 @@ export interface Check {
   readonly pass: Pass | null;
   readonly home: number | null;
   readonly markers: string | null;
-  readonly isWhole: boolean;
+  /** Why the tables do not belong together, with the cure. */
+  readonly damage: string | null;
   readonly hasSeen: boolean;
 }
-
-export const notWhole =
-  'a table of the actors lacks its rows or its primary key. If it is being restored, finish the restore';
 
 export class Witness {
   readonly #statement: string;
@@ -66,8 +64,8 @@ export class Witness {
   async isContinuedBy(connection: Pick<Connection, 'send'>): Promise<boolean> {
     const seen = this.#seen.get();
     if (seen === undefined) return true;
-    const { isWhole, hasSeen } = await this.check(connection, seen.cluster);
-    if (!isWhole) throw new Error(notWhole);
+    const { damage, hasSeen } = await this.check(connection, seen.cluster);
+    if (damage !== null) throw new Error(damage);
     return hasSeen;
   }
 }

@@ -1,5 +1,5 @@
 /** The releases of one definition. The query of the module's URL chooses one. */
-import { collection, defineDurableActor } from '@quorate/services';
+import { defineDurableActor } from '@quorate/services';
 
 const methods = {
   add: ({ state }) => ++state.items,
@@ -17,8 +17,10 @@ const releases = {
   },
   forgetful: { state: { items: 0 }, idempotencyTtlMs: 1_000 },
   versioned: { state: { items: 0 }, version: 1 },
-  collecting: { state: { items: 0 }, collections: { lines: collection() } },
-  enqueuing: { state: { items: 0 }, tasks: { mail: new URL('../../actors/job-id.mjs', import.meta.url) } },
+  converting: {
+    state: { items: 0 },
+    previous: defineDurableActor({ methods, state: { items: 0 }, version: 1 }),
+  },
 };
 
 const cartAt = (url) => defineDurableActor({ methods, ...releases[new URL(url).search.slice(1) || 'first'] });

@@ -203,13 +203,13 @@ export class Database {
   }
 
   /** Missing tables are never created again, because that would mix new data into a restore that is in progress. */
-  #requireComplete({ isInstalled, missing }: Inspection): void {
+  #requireComplete(found: Inspection): void {
     const { clock, options } = this.#parts;
-    if (!isInstalled || missing.length === 0) return;
+    if (!found.isInstalled || found.missing.length === 0) return;
     this.#incompleteSinceMs ??= clock.nowMs();
     const code =
       clock.nowMs() - this.#incompleteSinceMs < incompleteMsMax ? 'ERR_NO_QUORUM' : 'ERR_NOT_ALLOWED';
-    throw postgresError(this.endpoint, code, describeMissingParts(options.schema, missing));
+    throw postgresError(this.endpoint, code, describeMissingParts(options.schema, found));
   }
 
   #connect(): Connection {

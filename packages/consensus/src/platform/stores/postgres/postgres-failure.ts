@@ -3,7 +3,7 @@
  * `ERR_NO_QUORUM`, so that code is only for what time can cure.
  */
 import { CodedError, type ErrorCode, messageOf } from '@quorate/core';
-import { routineNames, tableNames } from './schema.ts';
+import { type Inspection, routineNames, tableNames } from './schema.ts';
 
 /**
  * Each is matched against the SQLSTATE or the code of Node, a space, and the message. Poolers have no codes of their own.
@@ -97,10 +97,10 @@ export function installationFailure(endpoint: string, schema: string, error: unk
 }
 
 /** Names both cures, because only the operator knows whether the data is meant to come back. */
-export function describeMissingParts(schema: string, missing: readonly string[]): string {
+export function describeMissingParts(schema: string, { missing, rowParts }: Inspection): string {
   const listed = (names: readonly string[]): string => names.map((name) => `"${schema}".${name}`).join(', ');
-  const tables = tableNames.filter((name) => !missing.includes(name));
-  const routines = routineNames.filter((name) => !missing.includes(name));
+  const tables = [...tableNames, ...(rowParts?.tables ?? [])].filter((name) => !missing.includes(name));
+  const routines = [...routineNames, ...(rowParts?.routines ?? [])].filter((name) => !missing.includes(name));
   // In a shared schema, a table with one of these names may be the app's own.
   const dropTables = tables.length === 0 ? '' : `drop those of ${listed(tables)} that are Quorate's, and `;
   return (

@@ -21,6 +21,8 @@ export interface Inspection {
   readonly isRenamed: boolean;
   /** Those of {@link tableNames} and {@link routineNames} that the schema lacks. */
   readonly missing: readonly string[];
+  /** What the schema has for actors in rows. An app's own names may look the same. */
+  readonly rowParts?: { readonly tables: readonly string[]; readonly routines: readonly string[] } | null;
   readonly lacksRights: boolean;
   /** Neon runs with `fsync = off`, because a commit waits for its safekeepers, which sync it. */
   readonly syncs: boolean;
@@ -39,6 +41,10 @@ export const inspection = `SELECT json_build_object(
     WHERE NOT EXISTS (SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname = part)
     UNION ALL SELECT part FROM unnest('{${routineNames}}'::name[]) part
     WHERE NOT EXISTS (SELECT FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE nspname = $1 AND proname = part)),
+  'rowParts', (SELECT json_build_object(
+    'tables', ARRAY(SELECT relname FROM pg_class WHERE relnamespace = n.oid AND relkind = 'r' AND relname ~ '^actor_[a-z]+$'),
+    'routines', ARRAY(SELECT proname FROM pg_proc WHERE pronamespace = n.oid AND proname ~ '^actor_[a-z_]+_1$'))
+    FROM pg_namespace n WHERE nspname = $1 AND EXISTS (SELECT FROM pg_proc WHERE pronamespace = n.oid AND proname = 'actor_admit_1')),
   'lacksRights', EXISTS (
     SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) kind
     WHERE nspname = $1 AND relname = ANY ('{${tableNames}}') AND NOT has_table_privilege(c.oid, kind)),

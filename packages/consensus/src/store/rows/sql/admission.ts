@@ -1,8 +1,8 @@
 /** The routines that decide whether a server may serve an instance. `witness.ts` has the types of their JSON. */
 import { s, settings } from './dialect.ts';
-import { durableTables } from './tables.ts';
+import { durableTables, kindTables } from './tables.ts';
 
-const markerOf = (table: string) => `(SELECT xmin::text FROM ${s}.actor_${table} WHERE kind = h LIMIT 1)`;
+const markerOf = (table: string) => `(SELECT xmin::text FROM ${table} WHERE kind = h LIMIT 1)`;
 
 export const admission = `
 -- It changes with the server's process, with a break, when the prefix is closed or replaced, and when a table is.
@@ -24,31 +24,27 @@ BEGIN
     WHERE c.home = h AND c.writer = one->>0 AND c.number >= (one->>1)::bigint AND c.server = one->>2 LIMIT 1) IS NULL);
 END $$;
 
--- admit_1 knows only the tables of the log, which a parallel pg_restore finishes long before these.
-CREATE FUNCTION ${s}.actor_is_whole_1(h int) RETURNS boolean LANGUAGE plpgsql AS $$
-BEGIN
-  IF num_nulls(${durableTables.map((table) => `to_regclass('${table}_pkey')`).join(', ')}) > 0 THEN RETURN false; END IF;
-  RETURN EXISTS (SELECT FROM ${s}.actor_defaults WHERE kind = h) AND EXISTS (SELECT FROM ${s}.actor_states WHERE kind = h)
-    AND EXISTS (SELECT FROM ${s}.actor_keys WHERE kind = h) AND EXISTS (SELECT FROM ${s}.actor_wakes WHERE kind = h)
-    AND EXISTS (SELECT FROM ${s}.actor_commits WHERE home = h AND writer = '');
-END $$;
-
 -- The transactions that wrote the marker rows, or null if one is missing. A reload without TRUNCATE changes them. The
 -- commits may not show it, because those that were added after its DELETE survive.
 CREATE FUNCTION ${s}.actor_markers_1(h int) RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
-  RETURN ${['states', 'keys', 'wakes'].map(markerOf).join(` || ' ' || `)};
+  RETURN ${kindTables.map(markerOf).join(`\n    || ' ' || `)};
 END $$;
 
 CREATE FUNCTION ${s}.actor_check_1(p text, owner text, seen jsonb) RETURNS json LANGUAGE plpgsql ${settings} AS $$
-DECLARE h int; is_whole boolean;
+DECLARE h int; markers text; origins jsonb; damage text := ${s}.actor_missing_1();
 BEGIN
+  IF damage IS NOT NULL THEN RAISE '%', damage; END IF;
   LOCK ${durableTables.join(', ')} IN ACCESS SHARE MODE;
   h := ${s}.actor_kind_1(owner, '');
-  is_whole := ${s}.actor_is_whole_1(h);
+  -- These two come first, so that a reload which the check misses makes them outdated.
+  markers := ${s}.actor_markers_1(h);
+  origins := ${s}.actor_origins_1(h);
+  damage := ${s}.actor_damage_1(h);
+  IF damage IS NULL THEN PERFORM ${s}.actor_seal_1(h, origins); END IF;
   -- No server has the era -1, so admit_1 returns its facts.
   RETURN json_build_object('facts', ${s}.admit_1(p, '{"era": -1}', NULL, false), 'pass', ${s}.actor_pass_1(p), 'home', h,
-    'markers', ${s}.actor_markers_1(h), 'isWhole', is_whole, 'hasSeen', is_whole AND ${s}.actor_has_seen_1(h, seen));
+    'markers', markers, 'damage', damage, 'hasSeen', ${s}.actor_has_seen_1(h, seen));
 END $$;
 
 -- It does not take the lock of the log. Its own lock keeps a restore from emptying a table after the admission.

@@ -2,10 +2,12 @@
 import { admission } from './admission.ts';
 import { commits } from './commits.ts';
 import { s, schemaName, settings } from './dialect.ts';
+import { founding, refuseOrphans } from './founding.ts';
 import { kinds } from './kinds.ts';
 import { mail } from './mail.ts';
 import { polls } from './polls.ts';
 import { reads } from './reads.ts';
+import { seals } from './seals.ts';
 import { tables } from './tables.ts';
 import { turns } from './turns.ts';
 import { writes } from './writes.ts';
@@ -17,6 +19,8 @@ const exchange = `
 CREATE FUNCTION ${s}.actor_serve_1(routine text, caller jsonb, request jsonb, bytes bytea) RETURNS json LANGUAGE plpgsql ${settings} AS $$
 DECLARE h int := caller->>'home'; me text := caller->>'writer'; result json;
 BEGIN
+  -- A closing backup takes this lock after it has changed the pass, and so waits for the commits that were admitted.
+  IF routine = 'commit' THEN PERFORM pg_advisory_xact_lock_shared('${s}.actor_commits'::regclass::int, h); END IF;
   PERFORM ${s}.actor_admit_1(caller);
   CASE routine
     WHEN 'confirm' THEN PERFORM ${s}.actor_confirm_1(h, me);
@@ -54,7 +58,8 @@ const installation = `BEGIN ISOLATION LEVEL READ COMMITTED;
 DO $install$ BEGIN
 PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${schemaName}'));
 IF EXISTS (SELECT FROM pg_proc WHERE proname = 'actor_exchange_1' AND pronamespace = '${s}'::regnamespace) THEN RETURN; END IF;
-${[tables, kinds, admission, turns, reads, mail, writes, commits, polls, exchange].join('\n')}
+IF to_regclass('${s}.actor_states') IS NOT NULL THEN ${refuseOrphans} END IF;
+${[tables, kinds, seals, founding, admission, turns, reads, mail, writes, commits, polls, exchange].join('\n')}
 END $install$;
 COMMIT;`;
 
@@ -65,7 +70,7 @@ export function rowStatementsFor(schema: string): RowStatements {
   const named = (text: string): string => text.replaceAll(schemaName, schema);
   return {
     install: named(installation),
-    found: named(`CALL ${s}.actor_found_1($1)`),
+    found: named(`CALL ${s}.actor_found_1($1, $2)`),
     check: named(`SELECT ${s}.actor_check_1($1, $2, $3)`),
     exchange: named(`CALL ${s}.actor_exchange_1($1, $2, $3, $4, NULL)`),
     warm: named(`SELECT ${s}.actor_warm_1($1, $2)`),

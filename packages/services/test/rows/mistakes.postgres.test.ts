@@ -1,0 +1,190 @@
+/** No mistake of an operator or a deploy serves empty or outdated actors. Each error names a cure, which works. */
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { messageOf } from '@quorate/core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { buildRelease, previous, withoutHistory } from '../../../cli/test/network/previous-release.ts';
+import { dumpOf, tablesOf } from './dumps.ts';
+import {
+  type App,
+  breaksIn,
+  type Carts,
+  cartModule,
+  eventually,
+  onRows,
+  open,
+  patient,
+  type RealPostgres,
+  Site,
+} from './site.ts';
+
+const shared = new Site();
+let server: RealPostgres;
+beforeAll(async () => {
+  server = await shared.server();
+});
+afterAll(() => shared[Symbol.asyncDispose]());
+
+const charge = ({ actors }: App) => actors.at('ada', patient).charge();
+const foreign = (text: string) => ({ code: 'ERR_FOREIGN_DATA', message: expect.stringContaining(text) });
+
+/** No read may succeed while the instance finds out the cause. */
+async function refusalOf({ actors }: App, text: string): Promise<string> {
+  let isServed = false;
+  const read = async () => {
+    await actors.get('ada', { timeoutMs: 150 });
+    isServed = true;
+    return text;
+  };
+  const refusal = await eventually(async () => {
+    const message = await read().catch(messageOf);
+    expect(message).toContain(text);
+    return message;
+  });
+  expect(isServed, text).toBe(false);
+  return refusal;
+}
+
+describe.concurrent('actors in rows', () => {
+  test('a table that is restored alone is refused until all are, or until an operator accepts it', async () => {
+    await using site = new Site();
+    const schema = 'alone';
+    const app = await site.app(onRows(server, { schema }));
+    await charge(app);
+    const restore = await dumpOf(server, schema);
+    await charge(app);
+    await server.sql('TRUNCATE alone.actor_states');
+    await restore('--data-only', '--table=actor_states');
+    const refusal = await refusalOf(app, 'the rows of actor_states were replaced');
+    await expect(app.actors.at('ada', { timeoutMs: 150 }).charge()).rejects.toThrow('from one dump');
+    await server.sql(/(?<=run: ).*?\)/.exec(refusal)?.[0] ?? '');
+    expect([await charge(app), await breaksIn(server, schema)]).toEqual([2, 0]);
+
+    // The dump is older than the seal, and the next instance has seen nothing that it could miss.
+    await app.cluster.stop();
+    const tables = (await tablesOf(server, schema)).filter((table) => table.startsWith('actor_'));
+    await server.sql(`TRUNCATE ${tables.map((table) => `alone.${table}`)}`);
+    await restore('--data-only', ...tables.map((table) => `--table=${table}`));
+    const { cluster } = await site.start(onRows(server, { schema }));
+    await eventually(() =>
+      expect(open(cluster, undefined, { timeoutMs: 150 })).rejects.toThrow('were replaced'),
+    );
+    await restore('--clean');
+    await server.sql(
+      "SELECT alone.actor_check_1('/app', cluster, '[]') FROM alone.actor_kinds WHERE name = ''",
+    );
+    expect(await server.sql('SELECT alone.actor_damage_1(1)')).toBe('');
+
+    // That check has sealed the tables again. The lists of writers and turns fill themselves.
+    for (const table of [...tables.filter((one) => !/writers|turns/.test(one)), 'prefixes'])
+      expect(
+        await server.sql(
+          `BEGIN; CREATE TEMP TABLE saved AS TABLE alone.${table}; DELETE FROM alone.${table}; SELECT alone.actor_damage_1(1)`,
+          `INSERT INTO alone.${table} TABLE saved; SELECT alone.actor_damage_1(1); ROLLBACK`,
+        ),
+      ).toMatch(new RegExp(`^the rows of ${table} are missing.*\nthe rows of ${table} were replaced`));
+  });
+
+  test('nothing is served while a table, an index or rows are missing, and a reset schema can start again', async () => {
+    await using site = new Site();
+    const postgres = onRows(server, { schema: 'lacking' });
+    const sql = (text: string) => server.sql('SET search_path = lacking', text);
+    const app = await site.app(postgres);
+    const payment = (timeoutMs: number) =>
+      app.actors.at('ada', { idempotencyKey: 'payment', timeoutMs }).charge();
+    await payment(patient.timeoutMs);
+    const tables = await tablesOf(server, 'lacking');
+    // A policy hides rows from the open connection as a DELETE does, and can be undone.
+    for (const table of tables.filter((one) => /^actor_(?!kinds|writers|turns)/.test(one))) {
+      await sql(`ALTER TABLE ${table} ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY`);
+      await refusalOf(app, `the rows of ${table} are missing`);
+      await sql(`ALTER TABLE ${table} DISABLE ROW LEVEL SECURITY`);
+      expect(await payment(patient.timeoutMs)).toBe(1);
+    }
+    await sql('ALTER TABLE actor_entries RENAME TO away');
+    await refusalOf(app, 'lacks actor_entries. If the schema is being restored, finish the restore');
+    await sql(
+      'ALTER TABLE away RENAME TO actor_entries; ALTER TABLE actor_states DROP CONSTRAINT actor_states_pkey',
+    );
+    await refusalOf(app, 'lacks actor_states_pkey');
+    await sql(
+      'ALTER TABLE actor_states ADD PRIMARY KEY (kind, id); ALTER INDEX actor_wakes_due RENAME TO away',
+    );
+    await refusalOf(app, 'lacks actor_wakes_due');
+    await sql('ALTER INDEX away RENAME TO actor_wakes_due');
+    expect(await charge(app)).toBe(2);
+    await sql('DELETE FROM actor_keys');
+    await expect(payment(1_000)).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
+    await sql('TRUNCATE actor_states');
+    await refusalOf(app, 'actor_states are missing');
+
+    await app.cluster.stop();
+    await sql(`DROP TABLE ${tables}`);
+    const refusal = await site.start(postgres).then(String, messageOf);
+    await sql(refusal.replace(/.*run: /, ''));
+    expect(await charge(await site.app(postgres))).toBe(1);
+  });
+
+  test('a wrong option, a definition that gains or drops its version, and actors without their log are refused', async () => {
+    await using site = new Site();
+    const postgres = onRows(server, { schema: 'wrong' });
+    const [plain, versioned] = [cartModule('first'), cartModule('versioned')];
+    const right = await site.app<Carts>(postgres, plain, {
+      stateMachines: { account: plain, old: versioned },
+    });
+    const both = [right.actors, await open<Carts>(right.cluster, versioned, patient, 'old')];
+    const add = () => Promise.all(both.map((carts) => carts.at('ada', patient).add()));
+    expect(await add()).toEqual([1, 1]);
+    await expect(site.start({ url: server.url, schema: 'wrong' })).rejects.toMatchObject(
+      foreign("set storage.postgres.actors to 'rows'"),
+    );
+    const converting = cartModule('converting');
+    const { cluster } = await site.start(postgres, plain, {
+      stateMachines: { account: versioned, old: converting },
+    });
+    await expect(open(cluster, versioned)).rejects.toMatchObject(foreign('has gained a version'));
+    await expect(open(cluster, converting, patient, 'old')).rejects.toMatchObject(
+      foreign('is a group in the log'),
+    );
+    await expect(right.cluster.openGroup('account', { stateMachine: 'account' })).rejects.toThrow(
+      'kept in rows',
+    );
+    expect(await add()).toEqual([2, 2]);
+    await Promise.all([cluster.stop(), right.cluster.stop()]);
+
+    for (const loss of [
+      'TRUNCATE wrong.keys, wrong.commits, wrong.prefixes',
+      'TRUNCATE wrong.actor_kinds',
+      'DROP ROUTINE wrong.actor_exchange_1',
+    ]) {
+      await server.sql(loss);
+      await expect(site.start(postgres)).rejects.toMatchObject(foreign('restore all of it from one dump'));
+    }
+    expect(
+      await server.sql('SELECT count(*) FROM wrong.keys', 'SELECT count(*) FROM wrong.actor_states'),
+    ).toBe('0\n2');
+  });
+
+  test('0.5.0 refuses rows, and keeps working on its own prefix in the same schema', {
+    timeout: 900_000,
+  }, async ({ skip }) => {
+    await using site = new Site();
+    const release = await buildRelease(previous);
+    if (release === undefined) return skip(withoutHistory);
+    const script = join(import.meta.dirname, 'modules/earlier-release.mjs');
+    const running = promisify(execFile)(process.execPath, [script, release, server.url, server.folder]);
+    site.own({ [Symbol.asyncDispose]: async () => void running.child.kill('SIGKILL') });
+    await Promise.race([running, once(running.child.stdout ?? running.child, 'data')]);
+    const app = await site.app(onRows(server));
+    await charge(app);
+    await expect(site.start(onRows(server, { prefix: '/old' }))).rejects.toMatchObject(
+      foreign('omit storage.postgres.actors'),
+    );
+    running.child.stdin?.end();
+    const refused = expect.stringMatching(/^ERR_FOREIGN_DATA.*release/);
+    expect((await running).stdout.trim().split('\n')).toEqual(['1', refused, refused, refused, '2']);
+    expect([await charge(app), await breaksIn(server)]).toEqual([2, 0]);
+  });
+});
