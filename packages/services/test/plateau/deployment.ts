@@ -87,16 +87,28 @@ const liveRows = `SELECT (
   (SELECT sum(length(key) + length(value)) FROM quorate.keys) + (SELECT sum(pg_column_size(puts)) FROM quorate.commits)
 )::float / 2 ^ 20 AS "disk: live rows"`;
 
-export function withInstances<T>(work: (site: Site) => Promise<T>): Promise<T> {
+/** The tables of actors, if there are any, have a figure of their own, so that the snapshots of the log hide no leak. */
+async function measureRows(url: string): Promise<Record<string, number>> {
+  const tables = await query(url, "SELECT tablename AS name FROM pg_tables WHERE tablename LIKE 'actor%'");
+  const sizes = tables.map(
+    ({ name }) => `(SELECT coalesce(sum(pg_column_size(t.*)), 0) FROM quorate.${name} t)`,
+  );
+  const liveActors =
+    sizes.length === 0 ? '' : `, (${sizes.join(' + ')})::float / 2 ^ 20 AS "actors: live rows"`;
+  return (await query(url, liveRows + liveActors))[0] ?? {};
+}
+
+export function withInstances<T>(way: 'postgres' | 'rows', work: (site: Site) => Promise<T>): Promise<T> {
+  const home = way === 'rows' ? { actors: way } : {};
   const siteOn = (url: string, folder: string): Site => ({
     processes: Object.fromEntries(
-      servers.map((name) => [name, { role: 'server', options: { storage: { postgres: url } } }]),
+      servers.map((name) => [name, { role: 'server', options: { storage: { postgres: { url, ...home } } } }]),
     ),
     // PostgreSQL's own log is left out: it grows up to `max_wal_size`, whatever Quorate does.
     dataDirectory: join(folder, 'data', 'base'),
-    measure: async () => (await query(url, liveRows))[0] ?? {},
+    measure: () => measureRows(url),
     async restore(backup) {
-      const storage = { postgres: { url, prefix: '/restored' } };
+      const storage = { postgres: { url, prefix: '/restored', ...home } };
       await Cluster.restore(backup, storage);
       return storage;
     },

@@ -21,7 +21,7 @@ interface Observed {
 }
 
 interface Run extends RunParts {
-  readonly way: 'members' | 'postgres';
+  readonly way: 'members' | 'postgres' | 'rows';
   readonly directory: string;
   /** Faults are repeated while they can end before `performance.now()` reaches this. Each happens at least once. */
   readonly faultsUntilMs: number;
@@ -38,7 +38,9 @@ export async function runUnderFaults(run: Run): Promise<boolean> {
     const deployment = new Deployment(site, logs, run);
     return soak(run, site, deployment).finally(() => deployment.kill());
   };
-  const hasPassed = await (run.way === 'members' ? withMembers(run.directory, work) : withInstances(work));
+  const hasPassed = await (run.way === 'members'
+    ? withMembers(run.directory, work)
+    : withInstances(run.way, work));
   if (hasPassed) rmSync(logs, { recursive: true });
   return hasPassed;
 }

@@ -17,7 +17,7 @@ const command = new Command('npm run soak:plateau --')
   .description('Load a real cluster, and fail if a figure still grows in the last third.')
   .addOption(
     new Option('--way <name>', 'where the cluster runs')
-      .choices(['process', 'members', 'postgres'])
+      .choices(['process', 'members', 'postgres', 'rows'])
       .default('process'),
   )
   .option('--minutes <count>', 'duration; a slow machine may need longer', Number, 30)
@@ -32,8 +32,9 @@ Ways:
   process   three nodes in this process, without faults or an audit
   members   three member processes and a restricted client
   postgres  three instances on a temporary server; needs Debian's postgresql
+  rows      the same, with the actors in rows
 
-In the first third of the last two, processes are killed, paused and left without
+In the first third of the last three, processes are killed, paused and left without
 descriptors, the app is deployed with a migration, and a backup is taken. At the
 end, the acknowledged writes and the restored backup are audited. A crash of a
 node, or any other error in a log, fails the run.
@@ -45,7 +46,7 @@ Example:
 const { way, minutes, short, plant, plantLostWrite, json } = command.opts();
 if (!(minutes >= 0 && minutes < Infinity)) command.error('error: --minutes must be a number, 0 or more');
 if (plantLostWrite && way === 'process')
-  command.error('error: --plant-lost-write needs --way members or --way postgres');
+  command.error('error: --plant-lost-write needs --way members, postgres or rows');
 if (plant && short) command.error('error: --plant cannot fail a run with --short, which allows growth');
 
 const sampleCount = short ? 6 : 60;
@@ -102,7 +103,7 @@ async function observe({ round, measure, dataDirectory }) {
 
   // PostgreSQL's files keep the size of their peak. The rare snapshots of the largest group raise that by about 30 MiB,
   // at any point of a run. Its live rows have the usual allowance.
-  const figures = judge(samples, way === 'postgres' ? { disk: 48 } : {});
+  const figures = judge(samples, ['postgres', 'rows'].includes(way) ? { disk: 48 } : {});
   const print = (name, cells) =>
     console.log(name.padEnd(28) + cells.map((cell) => cell.padStart(10)).join(''));
   print('MiB or count, after', ['1/3', '2/3', '3/3', 'may grow']);

@@ -5,7 +5,16 @@
  * memory and descriptors along.
  * @type {Record<string, number>}
  */
-const allowances = { heap: 1.5, external: 6, resident: 96, disk: 16, files: 60, descriptors: 20, threads: 4 };
+const allowances = {
+  heap: 1.5,
+  external: 6,
+  resident: 96,
+  disk: 16,
+  actors: 3,
+  files: 60,
+  descriptors: 20,
+  threads: 4,
+};
 
 /**
  * Compares the end of the second third with the end of the last. Logs and snapshots make the figures rise and fall, and

@@ -1,19 +1,19 @@
 /** A server with 10 GB of actors, in a folder that is kept between runs. A quarter of them have a key and a wake. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { randomInt } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '../../../../bench/dist/free-ports.js';
 import { startMember } from '../../../../bench/dist/peers/member-processes.js';
 import { createData, planPostgres, postgresServerIn } from '../../../../bench/dist/peers/postgres-server.js';
 import { password } from '../../../../consensus/test/platform/stores/postgres/real-postgres.ts';
-import { Child } from '../child.ts';
-import { onRows, patient, type Site } from '../site.ts';
+import { onRows, type Site } from '../site.ts';
+import { copyRows, farFutureMs, idOf, writeModels } from './copies.ts';
 
-export const cartModule = new URL('./cart.mjs', import.meta.url);
-export const [actorCount, noteBytes] = [8_600_000, 830];
-export const farFutureMs = 4e12;
-export const idOf = (number: number): string => `${number}`.padStart(36, '0');
+export const actorsIn10Gb = 8_600_000;
+/** The current build installs it anew in each run. */
+export const smallSchema = 'pristine';
 
 const settings = [
   'shared_buffers=64MB',
@@ -23,7 +23,12 @@ const settings = [
   'max_wal_size=2GB',
 ];
 
-export async function largeDatabase(site: Site, folder: string, { isSlow = false } = {}) {
+/** @param options.count applies to the first use of the folder */
+export async function largeDatabase(
+  site: Site,
+  folder: string,
+  { isSlow = false, count = actorsIn10Gb } = {},
+) {
   mkdirSync(folder, { recursive: true });
   const [program, data, library] = [
     postgresServerIn(folder),
@@ -53,14 +58,20 @@ export async function largeDatabase(site: Site, folder: string, { isSlow = false
   site.own({ [Symbol.asyncDispose]: () => member.stop() });
   await member.ready;
   const session = await site.session({ port });
-  if (!existsSync(join(folder, 'filled'))) {
-    await using founder = new Child(onRows({ port }), cartModule);
-    await founder.ready;
-    await founder.ask('call', 'model', patient, 'note', noteBytes);
-    await founder.ask('stop');
-    await session.query(filling);
-    writeFileSync(join(folder, 'filled'), '');
+  const filled = join(folder, 'filled');
+  if (!existsSync(filled)) {
+    await session.query('DROP SCHEMA IF EXISTS quorate CASCADE');
+    await writeModels(onRows({ port }));
+    const quarter = { of: 'timed', last: count, step: 4 } as const;
+    await copyRows(session, 'states', { of: 'large', last: count });
+    await copyRows(session, 'keys', { ...quarter, set: { expires: farFutureMs } });
+    await copyRows(session, 'wakes', quarter);
+    writeFileSync(filled, `${count}`);
   }
+  const actorCount = Number(readFileSync(filled, 'utf8'));
+  await session.query(`DROP SCHEMA IF EXISTS ${smallSchema} CASCADE`);
+  await writeModels(onRows({ port }, { schema: smallSchema }));
+  await session.query(renewal);
   const {
     rows: [{ oid, kind, bytes }],
   } = await session.query(`SELECT oid, kind, pg_table_size('quorate.actor_states') AS bytes
@@ -76,21 +87,22 @@ export async function largeDatabase(site: Site, folder: string, { isSlow = false
     for (const file of readdirSync(base).filter((name) => Number(name) >= firstUserOid))
       execFileSync('dd', [`if=${join(base, file)}`, 'iflag=nocache', 'count=0', 'status=none']);
   }
-  return { port, kind: kind as number, evict };
+  return { port, kind: kind as number, evict, anyId: () => idOf(1 + randomInt(actorCount)) };
 }
 
 const firstUserOid = 16_384;
-const ids = (step: number): string =>
-  `lpad(generate_series(1, ${actorCount}, ${step})::text, 36, '0')::bytea`;
 
-/** A table that was truncated in the same transaction is filled without WAL. */
-const refill = (table: string, rows: string): string => `
-  CREATE TEMP TABLE kept_${table} AS TABLE quorate.actor_${table};
-  TRUNCATE quorate.actor_${table};
-  INSERT INTO quorate.actor_${table} SELECT ${rows} FROM kept_states WHERE id = 'model';
-  INSERT INTO quorate.actor_${table} TABLE kept_${table};`;
+const layoutOf = (schema: string): string => `(
+  SELECT concat_ws(' ', table_name, ordinal_position, column_name, udt_name) FROM information_schema.columns WHERE table_schema = '${schema}'
+  UNION SELECT replace(indexdef, '${schema}.', '') FROM pg_indexes WHERE schemaname = '${schema}')`;
+const routinesOf = (schema: string): string =>
+  `SELECT oid FROM pg_proc WHERE pronamespace = '${schema}'::regnamespace AND proname LIKE 'actor%' ORDER BY oid`;
 
-const filling =
-  refill('states', `version, tag, revision, kind, migrations, ${ids(1)}, timers, state`) +
-  refill('keys', `${farFutureMs}, kind, ${ids(4)}, 'earlier', ''`) +
-  refill('wakes', `${farFutureMs}, kind, ${ids(4)}`);
+/** Gives the filled schema the routines of the current build, so that only a change of the tables needs a new fill. */
+const renewal = `DO $do$ DECLARE one oid; difference text; BEGIN
+  SELECT string_agg(line, '; ') INTO difference FROM (
+    SELECT line FROM (${layoutOf('quorate')} UNION ALL ${layoutOf(smallSchema)}) l (line) GROUP BY line HAVING count(*) = 1) d;
+  IF difference IS NOT NULL THEN RAISE 'the tables have changed, so remove the folder or alter them: %', difference; END IF;
+  FOR one IN ${routinesOf('quorate')} LOOP EXECUTE 'DROP ROUTINE ' || one::regprocedure; END LOOP;
+  FOR one IN ${routinesOf(smallSchema)} LOOP EXECUTE replace(pg_get_functiondef(one), '${smallSchema}', 'quorate'); END LOOP;
+END $do$`;
