@@ -15,7 +15,7 @@ import { Watchdog } from './watchdog.ts';
 export interface Exchange {
   readonly request: unknown;
   received(piece: unknown, isLast: boolean): void;
-  /** Answers `HandlerLink.ask`, also for a task that is slow. It must not throw. */
+  /** Answers `HandlerLink.ask`, also for a task that is slow. A real thread can wait for a promise. It must not fail. */
   answer(question: unknown): unknown;
   /** This task keeps running, but other requests no longer wait for its thread. */
   slowed(task: number, handler: number): void;
@@ -196,8 +196,11 @@ export class HandlerPool {
         const module = this.#modules[message[1]] as Module;
         return this.#loaded(member, module, message[2] ?? this.#adopt(module, message[3]));
       }
-      case 'question':
-        return member.thread.answer(exchange?.answer(message[1]));
+      case 'question': {
+        const answer = exchange?.answer(message[1]);
+        if (!(answer instanceof Promise)) return member.thread.answer(answer);
+        return void answer.then((value) => member.thread.answer(value));
+      }
       case 'piece':
         return exchange?.received(message[1], false);
       case 'last':

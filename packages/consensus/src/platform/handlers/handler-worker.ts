@@ -46,13 +46,26 @@ export function startHandlerWorker({ received, exited }: HandlerThreadEvents): H
   });
   worker.on('error', (error) => exited(threadFailureOf(error)));
   worker.on('exit', (code) => exited(`it exited with code ${code}`));
-  own.on('message', inSlices(own, progress, received));
+  /** Set while `received` runs and has not answered. An answer at any other time has to wake the thread itself. */
+  let isAsking = false;
+  const isAnsweredAtOnce = (message: FromHandlerThread): boolean => {
+    isAsking = true;
+    received(message);
+    const isAnswered = !isAsking;
+    isAsking = false;
+    return isAnswered;
+  };
+  own.on('message', inSlices(own, progress, received, isAnsweredAtOnce));
   return {
     progress,
     isInterruptible: !mayBeDebugged,
     cores: availableParallelism(),
     post: (message) => own.postMessage(message),
-    answer: (value) => ownAnswers.postMessage(value),
+    answer(value) {
+      ownAnswers.postMessage(value);
+      if (!isAsking) markAnswered(progress);
+      isAsking = false;
+    },
     terminate() {
       own.close();
       void worker.terminate();
@@ -69,6 +82,7 @@ function inSlices(
   port: MessagePort,
   progress: Int32Array,
   received: HandlerThreadEvents['received'],
+  isAnsweredAtOnce: (message: FromHandlerThread) => boolean,
 ): HandlerThreadEvents['received'] {
   let endedAtMs = 0;
   return (first) => {
@@ -76,8 +90,7 @@ function inSlices(
     const beganAtMs = systemClock.nowMs();
     const untilMs = beganAtMs + Math.min(sliceMsMax, beganAtMs - endedAtMs);
     for (let message: FromHandlerThread | undefined = first; message; message = nextMessage(port, progress)) {
-      received(message);
-      if (message[0] !== 'question') break;
+      if (!isAnsweredAtOnce(message)) break;
       if (systemClock.nowMs() >= untilMs) {
         // A port delivers up to 1,000 messages in one turn, so an immediate answer could delay the node's timers.
         systemClock.defer(() => markAnswered(progress));

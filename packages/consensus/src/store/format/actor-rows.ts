@@ -5,6 +5,16 @@
 import { type Clock, CodedError } from '@quorate/core';
 import type { WallStamp } from '../../format/payload.ts';
 import type { HandlerThreads } from '../../platform/handlers/handler-pool.ts';
+import type {
+  JobMoves,
+  JobsReading,
+  JobsRequest,
+  RowBacklogs,
+  RowCollections,
+  RowContents,
+  RowMail,
+  RowSpan,
+} from './row-contents.ts';
 
 /** The property under which a definition without `version` has its `RowSupport`. */
 export const rowSupportKey: unique symbol = Symbol.for('quorate.row-support');
@@ -17,7 +27,7 @@ export interface ActorRow {
   /** It changes with every write, and is never 0. */
   readonly version: number;
   readonly tag: number;
-  /** It changes with the state. */
+  /** It changes with the state or a collection. */
   readonly revision: number;
   readonly migrations: number;
   readonly timers: Bytes;
@@ -29,16 +39,23 @@ export type RowDefault = readonly [migrations: number, field: Bytes, value: Byte
 /** What a round or a read needs. */
 export interface RowRequest {
   readonly kind: number;
-  /** Actors, and the answers to their idempotency keys. */
-  readonly wanted: readonly { readonly id: Bytes; readonly key?: Bytes }[];
+  /** An actor, or else the answer to its idempotency key, its `RowCollections`, or a `RowMail` of so many messages. */
+  readonly wanted: readonly {
+    readonly id: Bytes;
+    readonly key?: Bytes;
+    readonly spans?: readonly RowSpan[];
+    readonly mail?: number;
+  }[];
+  /** The time by which the retries of messages are due. */
+  readonly nowMs?: number;
   /** That of the defaults which the caller has. */
   readonly defaultsVersion: string;
 }
 
 /** The answer to a `RowRequest`, from one snapshot. */
 export interface RowReading {
-  /** For as many of the wanted ones as the bounds of a statement allow, and at least two. Null if there is no such row. */
-  readonly items: readonly (ActorRow | Bytes | null)[];
+  /** For as many of the wanted ones as the bounds of a statement allow, and at least three. Null if there is no such row. */
+  readonly items: readonly (ActorRow | Bytes | RowCollections | RowMail | null)[];
   readonly defaultsVersion: string;
   /** Undefined if they are unchanged. */
   readonly defaults: readonly RowDefault[] | undefined;
@@ -54,21 +71,11 @@ export interface RowChange extends Pick<ActorRow, 'tag' | 'migrations'> {
   readonly timers: Bytes | undefined;
   readonly state: Bytes | undefined;
   readonly isRemoved: boolean;
-}
-
-/** A message as its sender stores it. */
-export interface RowPost {
-  readonly to: string;
-  readonly toId: Bytes;
-  /** 32 hexadecimal digits that stand for the sender and the receiver. */
-  readonly lane: string;
-  readonly body: Bytes;
-  /** The sender's id, if it has the same definition. */
-  readonly sender: Bytes | undefined;
+  readonly changesCollections?: boolean | undefined;
 }
 
 /** Each key and wake needs a change of its actor, and counts only with it. */
-export interface RowBatch {
+export interface RowBatch extends Partial<RowContents> {
   readonly kind: number;
   /** 0 if the clocks have never agreed. */
   readonly agreedMs: number;
@@ -93,7 +100,10 @@ export interface RowBatch {
 export interface RowPoll {
   readonly kind: number;
   readonly wakesFromMs: number | null;
+  readonly lanesFromMs: number | null;
+  /** Dropped collections are swept with the keys. */
   readonly keysFromMs: number | null;
+  readonly wantsJobs: boolean;
   /** Whether other instances should get the wakes that this one has claimed in vain. */
   readonly yields: boolean;
 }
@@ -106,6 +116,10 @@ export interface RowPollResult {
     readonly fromMs: number;
     readonly nextMs: number | null;
   } | null;
+  /** The receivers of the claimed lanes. */
+  readonly lanes: RowPollResult['wakes'];
+  readonly jobs: { readonly hasWaiting: boolean; readonly relayed: number } | null;
+  readonly hasGarbage: boolean;
   readonly keys: { readonly fromMs: number; readonly hasMore: boolean } | null;
 }
 
@@ -124,7 +138,13 @@ export interface ActorRows {
   list(kind: number, from: Bytes, until: Bytes): Promise<readonly (readonly [id: Bytes, row: ActorRow])[]>;
   /** It takes effect once. @returns the actors whose changes have not counted */
   commit(batch: RowBatch): Promise<readonly Bytes[]>;
-  /** Answers for the first of the kinds. @param nowMs an agreed time */
+  /** It is linearizable. */
+  readJobs(kind: number, request: JobsRequest): Promise<JobsReading>;
+  /** It is a commit. @returns the first number that it has given to a job */
+  moveJobs(kind: number, moves: JobMoves): Promise<number | null>;
+  /** Counts the waiting jobs of the kind, and the messages to these definitions. */
+  measure(kind: number, names: readonly string[], large: RowBacklogs['jobs']): Promise<RowBacklogs>;
+  /** Answers for the first of the kinds. @param nowMs an agreed time, if wakes or keys are wanted */
   poll(nowMs: number, kinds: readonly RowPoll[]): Promise<readonly RowPollResult[]>;
 }
 

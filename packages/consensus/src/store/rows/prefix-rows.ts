@@ -10,7 +10,27 @@ import type {
   RowReading,
   RowRequest,
 } from '../format/actor-rows.ts';
+import type {
+  JobMoves,
+  JobsReading,
+  JobsRequest,
+  RowBacklogs,
+  RowCollections,
+  RowMail,
+} from '../format/row-contents.ts';
+import { floorAt } from '../log/breaks.ts';
 import type { Prefix } from '../log/open-prefix.ts';
+import {
+  bytea,
+  bytesOf,
+  decodeContent,
+  decodeJob,
+  encodeContents,
+  encodePost,
+  encodeWanted,
+  pagesOf,
+  Values,
+} from './contents-json.ts';
 import type { Link, Statement } from './link.ts';
 
 /** The routines answer with all bytes in base64. */
@@ -24,7 +44,7 @@ type SentRow = readonly [
 ];
 
 interface SentReading {
-  readonly items: readonly (SentRow | string | null)[];
+  readonly items: readonly (SentRow | string | RowCollections | RowMail | null)[];
   readonly defaultsVersion: string;
   readonly defaults: readonly RowDefault[] | null;
 }
@@ -74,15 +94,11 @@ export class PrefixRows implements ActorRows {
   }
 
   async commit(batch: RowBatch): Promise<readonly string[]> {
-    // The values follow each other in one binary parameter.
-    let values = '';
-    const placeOf = (value: string | null | undefined) => {
-      if (typeof value !== 'string') return undefined;
-      values += value;
-      return [values.length - value.length, value.length];
-    };
+    const values = new Values();
+    const { placeOf } = values;
     const request = {
       ...batch,
+      ...encodeContents(batch, values),
       version: ++this.#lastVersion,
       defaults: batch.defaults.map(([migrations, field, value]) => ({
         migrations,
@@ -106,21 +122,54 @@ export class PrefixRows implements ActorRows {
       held: batch.held.map(bytea),
     };
     // The load has read the pages of the actors and their keys.
-    const pages = { kind: batch.kind, wanted: request.wakes.map(({ id }) => ({ id, isWake: true })) };
+    const wakes = request.wakes.map(({ id }) => ({ id, isWake: true }));
+    const pages = { kind: batch.kind, wanted: [...wakes, ...(batch.written ?? []).map(pagesOf)] };
     const lost = await this.#send<string[]>({
       routine: 'commit',
       request,
-      bytes: Buffer.from(values, 'latin1'),
+      bytes: values.bytes,
       pages,
     });
     return lost.map(bytesOf);
   }
 
+  async readJobs(kind: number, request: JobsRequest): Promise<JobsReading> {
+    const reading = await this.#send<JobsReading>({ routine: 'jobs', request: { ...request, kind } });
+    return {
+      ...reading,
+      waiting: reading.waiting.map(decodeJob),
+      found: reading.found.map((job) => job && decodeJob(job)),
+    };
+  }
+
+  moveJobs(kind: number, given: JobMoves): Promise<number | null> {
+    const values = new Values();
+    // A queue may have seen numbers that were lost in a break, and would skip them.
+    const floor = floorAt(this.#prefix, Number.POSITIVE_INFINITY);
+    const moves = { ...given, floor, settled: given.settled?.map((one) => encodePost(one, values)) };
+    return this.#send({ routine: 'commit', request: { kind, moves }, bytes: values.bytes });
+  }
+
+  async measure(kind: number, names: readonly string[], large: RowBacklogs['jobs']): Promise<RowBacklogs> {
+    const { jobs, messages } = await this.#send<RowBacklogs>({
+      routine: 'measure',
+      request: { kind, names, ...large },
+    });
+    return {
+      jobs,
+      messages: messages.map((one) => ({
+        ...one,
+        receivers: one.receivers.map((receiver) => ({ ...receiver, id: bytesOf(receiver.id) })),
+      })),
+    };
+  }
+
   async poll(nowMs: number, kinds: readonly RowPoll[]): Promise<readonly RowPollResult[]> {
     const results = await this.#send<RowPollResult[]>({ routine: 'poll', request: { nowMs, kinds } });
-    return results.map(({ wakes, keys }) => ({
+    return results.map(({ wakes, lanes, ...rest }) => ({
       wakes: wakes && { ...wakes, ids: wakes.ids.map(bytesOf) },
-      keys,
+      lanes: lanes && { ...lanes, ids: lanes.ids.map(bytesOf) },
+      ...rest,
     }));
   }
 
@@ -129,19 +178,13 @@ export class PrefixRows implements ActorRows {
   }
 }
 
-function bytea(bytes: string): string {
-  return `\\x${Buffer.from(bytes, 'latin1').toString('hex')}`;
-}
-
-function bytesOf(base64: string): string {
-  return Buffer.from(base64, 'base64').toString('latin1');
-}
-
 function encodeRequest(request: RowRequest) {
-  return {
-    ...request,
-    wanted: request.wanted.map(({ id, key }) => ({ id: bytea(id), key: key && bytea(key) })),
-  };
+  return { ...request, wanted: request.wanted.map(encodeWanted) };
+}
+
+function itemOf(item: SentReading['items'][number]): RowReading['items'][number] {
+  if (typeof item === 'string') return bytesOf(item);
+  return item && ('length' in item ? rowOf(item) : decodeContent(item));
 }
 
 function rowOf([version, tag, revision, migrations, timers, state]: SentRow): ActorRow {
@@ -150,7 +193,7 @@ function rowOf([version, tag, revision, migrations, timers, state]: SentRow): Ac
 
 function readingOf(turns: SentTurns, { items, defaultsVersion, defaults }: SentReading): RowReading {
   return {
-    items: items.map((item) => (typeof item === 'string' ? bytesOf(item) : item && rowOf(item))),
+    items: items.map(itemOf),
     defaultsVersion,
     defaults: defaults?.map(([migrations, field, value]) => [
       migrations,

@@ -1,10 +1,9 @@
 /** Answers what a handler thread asks about collections: from the writes in flight, and beneath them the tree. */
-import { tagOf } from '../replicated/effects.ts';
 import type { StoredRows } from '../replicated/pages/collections.ts';
 import type { Question } from '../thread/actor-collections.ts';
 import { type Entry, LayeredRows, type Page, pageBytesMax, type Rows } from '../writes.ts';
 import type { Draft } from './draft.ts';
-import type { ProposerState } from './proposer-state.ts';
+import type { StoredCollections } from './proposer-state.ts';
 
 /**
  * Entries are applied while handlers run. The draft keeps the writes that were in flight when it took the actor, so their
@@ -13,7 +12,7 @@ import type { ProposerState } from './proposer-state.ts';
  * @throws if a page cannot be read
  */
 export function answerQuestion(
-  state: ProposerState,
+  stored: StoredCollections,
   draft: Draft,
   draftTag: number,
   question: Question,
@@ -26,11 +25,11 @@ export function answerQuestion(
     drafted.writes,
     rowsOf(() => {
       hasReadTree = true;
-      return state.rowsOf(id, name);
+      return stored.rowsOf(name);
     }),
   );
   const answer = answerFrom(rows, question);
-  const tag = tagOf(state.actors.get(id));
+  const { tag } = stored;
   if (!hasReadTree || tag === drafted.rootTag || (tag >= drafted.branchTag && tag <= draftTag)) return answer;
   // An unexpected entry has changed the actor, so the turn cannot count, and its handler must not see rows that
   // contradict its state. The change that fails gets this proposer a place in the queue of `Contention`.

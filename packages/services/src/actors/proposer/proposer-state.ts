@@ -3,6 +3,8 @@ import type { WallTime } from '../../state/wall-time.ts';
 import type { Message } from '../message.ts';
 import type { Actor } from '../replicated/actor-table.ts';
 import type { GroupState } from '../replicated/group-state.ts';
+import type { StoredRows } from '../replicated/pages/collections.ts';
+import type { Question } from '../thread/actor-collections.ts';
 
 type Messages = Iterable<[number, Message]>;
 
@@ -13,12 +15,20 @@ export interface WaitingMessages {
   search(from: number, firstIds: readonly string[]): Iterable<Messages>;
 }
 
+/** The stored collections of one actor, with the tag that it has at the same moment. */
+export interface StoredCollections {
+  readonly tag: number;
+  rowsOf(name: string): StoredRows;
+}
+
 export interface ProposerState
   extends Pick<
     GroupState,
     'defaults' | 'hasCollections' | 'rowsOf' | 'requireRoomFor' | 'hasLeft' | 'leave' | 'takeUpAll'
   > {
   readonly wall: Readonly<Pick<WallTime, 'nowMs' | 'startMs'>>;
+  /** Set if collections are not at hand. It returns the answer to a `Question`, and may call `answer` several times. */
+  readonly fetchFor?: (question: Question, answer: (stored: StoredCollections) => unknown) => unknown;
   /** See `ActorTable`. */
   readonly actors: {
     readonly size: number;

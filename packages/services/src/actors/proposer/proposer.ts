@@ -13,7 +13,7 @@ import { isCall } from '../message.ts';
 import { migrationsOf } from '../replicated/actor-table.ts';
 import type { DefaultRow } from '../replicated/defaults.ts';
 import type { EffectSource } from '../replicated/effect-machine.ts';
-import { createsActor, type Effects, encodeEffects } from '../replicated/effects.ts';
+import { createsActor, type Effects, encodeEffects, tagOf } from '../replicated/effects.ts';
 import type { ObstacleOf } from '../replicated/group-state.ts';
 import type { Question } from '../thread/actor-collections.ts';
 import { failureOf, readSteps, type Step, type TurnRequest, type Warning } from '../thread/exchange.ts';
@@ -37,6 +37,8 @@ interface Entry {
   readonly turns: EntryTurns;
   readonly defaults: DefaultRow[] | undefined;
   readonly dropped: DefaultRow[];
+  /** That of the state on which it was planned, which a slow handler outlasts. */
+  readonly fetchFor: ProposerState['fetchFor'];
 }
 
 const threadRetryMs = 250;
@@ -232,7 +234,7 @@ export class Proposer implements EffectSource {
     } else this.#planCalls(commands, plan);
     // This changes the indexes over which the plan has iterated.
     if (plan.left) for (const [id, message] of plan.left) state.leave(id, message, this.obstacleOf);
-    return { proposing, plan, turns, defaults, dropped };
+    return { proposing, plan, turns, defaults, dropped, fetchFor: state.fetchFor };
   }
 
   #planCalls(commands: readonly unknown[], plan: EntryPlan): void {
@@ -251,9 +253,13 @@ export class Proposer implements EffectSource {
       addMessages(plan, messages, isOwn);
   }
 
-  #answer({ plan }: Entry, question: Question): unknown {
+  #answer({ plan: { draft, facts }, fetchFor }: Entry, question: Question): unknown {
+    if (fetchFor) return fetchFor(question, (stored) => answerQuestion(stored, draft, facts.tag, question));
     try {
-      return answerQuestion(this.#state(), plan.draft, plan.facts.tag, question);
+      const state = this.#state();
+      const id = question[0];
+      const stored = { tag: tagOf(state.actors.get(id)), rowsOf: state.rowsOf.bind(state, id) };
+      return answerQuestion(stored, draft, facts.tag, question);
     } catch (error) {
       // After a damaged page the replica stops. Without an answer the turn is void, whatever its handler does next.
       this.#warn(

@@ -18,7 +18,7 @@ const retryMsMax = 50_000;
 /** Other groups stop sending to a receiver that has as much as an inbox and an outbox may hold together. */
 const receiverMax: Readonly<Load> = { count: 2 * loadMax.count, bytes: 2 * loadMax.bytes };
 /** So many stuck messages do not count towards `loadMax`. Like that, it changes only with `newestEffectsVersion`. */
-const uncountedMax: Readonly<Load> = { count: 3 * loadMax.count, bytes: 2 * loadMax.bytes };
+export const uncountedMax: Readonly<Load> = { count: 3 * loadMax.count, bytes: 2 * loadMax.bytes };
 /** Only the index shows which receivers are busy, and that matters once the inbox is nearly full. */
 const unindexedMax: Readonly<Load> = { count: loadMax.count / 2, bytes: loadMax.bytes / 2 };
 /** A search ends once it has read so much, and so does a step of the index. */
@@ -28,6 +28,11 @@ const [indexedPerRead, indexedPerChange] = [1_024, 3];
 
 export function laneOf({ from, fromId, toId }: Pair): string {
   return `${from} ${fromId.length} ${fromId}${toId}`;
+}
+
+/** @param attempts those before the one that has just failed */
+export function retryTimeOf(attempts: number, nowMs: number): number {
+  return nowMs + Math.min(retryMsMin * 2 ** attempts, retryMsMax);
 }
 
 export class Inbox extends MessageQueue {
@@ -183,7 +188,7 @@ export class Inbox extends MessageQueue {
 
   fail(number: number, error: string, nowMs: number): void {
     const attempts = this.retries.get(number)?.[retryAt.attempts] ?? 0;
-    this.setRetry(number, [error, attempts + 1, nowMs + Math.min(retryMsMin * 2 ** attempts, retryMsMax)]);
+    this.setRetry(number, [error, attempts + 1, retryTimeOf(attempts, nowMs)]);
   }
 
   setRetry(number: number, retry: Retry): void {

@@ -257,7 +257,7 @@ export class Lanes {
   }
 }
 
-export function busyLoadOf(receiver: Readonly<Receiver> | undefined): Readonly<Load> {
+export function busyLoadOf(receiver: Pick<Receiver, 'ready'> | undefined): Readonly<Load> {
   return receiver !== undefined && reaches(receiver.ready, busyMin) ? receiver.ready : noLoad;
 }
 

@@ -27,6 +27,7 @@ import {
   MessageQueue,
   messageFrom,
   noLoad,
+  outcomeOfJob,
   repliesTo,
   rowOf,
 } from './message-queue.ts';
@@ -199,16 +200,12 @@ export class Mail {
   }
 
   /** The first outcome counts. Each job has a lane of its own. @returns false if there is no room */
-  settleJob(job: number, [kind, body]: ReplyBody, by: string, stuck: Readonly<Load>): boolean {
+  settleJob(job: number, outcome: ReplyBody, by: string, stuck: Readonly<Load>): boolean {
     const awaited = this.awaitedJobs.get(job);
     if (!awaited) return true;
     if (this.inbox.isFullBeside(stuck)) return false;
     this.settler = by;
-    const [id, handler, context] = awaited;
-    this.inbox.add(
-      ++this.lastNumber,
-      messageFrom('', [`${job}`, this.name, id, kind, handler, body, null, context, 0]),
-    );
+    this.inbox.add(++this.lastNumber, outcomeOfJob(job, this.name, awaited, outcome));
     this.awaitedJobs.set(job, null);
     this.traces.set(this.lastNumber, this.jobTraces.get(job));
     this.jobTraces.delete(job);

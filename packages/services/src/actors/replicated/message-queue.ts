@@ -2,7 +2,14 @@
 import { flag, integer, list, optional, text, tuple } from '@quorate/core';
 import { nameSchema, valueSchema } from '../../state/queue/queued-job.ts';
 import { bytesOf, ownCopyOf, toStored } from '../../value.ts';
-import { type Load, type Message, type MessageRow, messageKind, type ReplyBody } from '../message.ts';
+import {
+  type Load,
+  type Message,
+  type MessageRow,
+  messageKind,
+  type ReplyBody,
+  type ReplyTo,
+} from '../message.ts';
 import { packFields, unpackFields } from './pages/rows.ts';
 import type { Followed, Numbered, Shelves, ValueFormat } from './pages/shelves.ts';
 
@@ -83,6 +90,16 @@ export function repliesTo(message: Message, [kind, body]: ReplyBody): Message[] 
   return handler === null
     ? []
     : [{ from: '', fromId, to, toId, kind, handler, body, reply: null, context, request }];
+}
+
+/** The message for the actor that awaits a job. */
+export function outcomeOfJob(
+  job: number,
+  to: string,
+  [id, handler, context]: readonly [id: string, ...ReplyTo],
+  [kind, body]: ReplyBody,
+): Message {
+  return messageFrom('', [`${job}`, to, id, kind, handler, body, null, context, 0]);
 }
 
 export function errorBody(message: string, code: string | number | null, details: unknown = null): ReplyBody {

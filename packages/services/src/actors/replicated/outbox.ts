@@ -55,12 +55,7 @@ export class Outbox {
 
   /** @param inFlight the jobs of entries that have not been applied yet. @throws CodedError ERR_OVERLOADED */
   requireRoomFor(count: number, inFlight = 0): void {
-    const size = this.size + inFlight;
-    if (count === 0 || (size + count <= jobsMax && this.#sums.bytes < bytesMax)) return;
-    const line =
-      `too many jobs of these actors have not reached their queues; allowed: ${jobsMax} jobs and ${bytesMax} bytes. ` +
-      'Check that a running process has passed the option jobs to DurableActors.open';
-    throw new CodedError('ERR_OVERLOADED', line, { jobs: size });
+    if (count > 0) requireRoomForJobs(count, { count: this.size + inFlight, bytes: this.#sums.bytes });
   }
 
   add(job: OutboxJob, nowMs: number): void {
@@ -71,7 +66,7 @@ export class Outbox {
   /** As many of the oldest jobs as fit in one command. Undefined if there are none. */
   firstPage(): OutboxPage | undefined {
     if (this.#jobs.size === 0) return undefined;
-    return [this.createdAtMs, firstBatch(this.rows(), ([, [input]]) => bytesOf(input) + orderBytesMax)];
+    return [this.createdAtMs, firstJobs(this.rows())];
   }
 
   dropThrough(last: number, by: string): void {
@@ -94,6 +89,20 @@ export class Outbox {
     this.#sums.bytes += bytesOf(input);
     this.#sums.checksum ^= checksumOf(number, job);
   }
+}
+
+/** @throws CodedError ERR_OVERLOADED */
+export function requireRoomForJobs(count: number, waiting: Readonly<Load>): void {
+  if (waiting.count + count <= jobsMax && waiting.bytes < bytesMax) return;
+  const line =
+    `too many jobs of these actors have not reached their queues; allowed: ${jobsMax} jobs and ${bytesMax} bytes. ` +
+    'Check that a running process has passed the option jobs to DurableActors.open';
+  throw new CodedError('ERR_OVERLOADED', line, { jobs: waiting.count });
+}
+
+/** As many as fit in one command. */
+export function firstJobs(jobs: Iterable<NumberedJob>): NumberedJob[] {
+  return firstBatch(jobs, ([, [input]]) => bytesOf(input) + orderBytesMax);
 }
 
 function checksumOf(number: number, [input, runAtMs, [, task]]: OutboxJob): number {

@@ -1,9 +1,21 @@
 /** Decides whether a handler may send its messages. Only the proposer asks, so these rules may change in any release. */
 import { CodedError } from '@quorate/core';
-import type { Load, Message } from '../message.ts';
+import type { Hold, Load, Message } from '../message.ts';
+import type { Inbox } from './inbox.ts';
 import { stuckLaneMax } from './lanes.ts';
-import type { Mail } from './mail.ts';
 import { bytesOfMessage, loadMax } from './message-queue.ts';
+
+export type InboxLoad = Pick<Inbox, 'busyLoadOf' | 'isReceiverStuck' | 'isLaneFull'>;
+
+/** What a sending definition knows of the messages that wait. */
+export interface MailLoad {
+  readonly name: string;
+  readonly inbox: InboxLoad;
+  /** Those of other definitions. Where they are not known, the holds of the outboxes stand for them. */
+  readonly inboxes?: ReadonlyMap<string, InboxLoad>;
+  readonly outboxes?: ReadonlyMap<string, { readonly holds: readonly Hold[] }>;
+  loadFor(to: string): Readonly<Load> | undefined;
+}
 
 /**
  * @param outputs what the entries in flight send, by the name of the receiving definition
@@ -11,7 +23,7 @@ import { bytesOfMessage, loadMax } from './message-queue.ts';
  * @throws CodedError ERR_OVERLOADED
  */
 export function requireRoomForMessages(
-  mail: Mail,
+  mail: MailLoad,
   messages: readonly Message[],
   outputs: readonly { readonly messages: ReadonlyMap<string, Load> }[],
   factor: number,
@@ -19,9 +31,10 @@ export function requireRoomForMessages(
   for (const message of messages) requireNotHeld(mail, message, factor > 1);
   for (const [to, total] of addLoads(new Map(), messages)) {
     const loads = [mail.loadFor(to), ...outputs.map((output) => output.messages.get(to))];
-    if (to === mail.name)
+    const target = to === mail.name ? mail.inbox : mail.inboxes?.get(to);
+    if (target !== undefined)
       for (const id of new Set(messages.filter((one) => one.to === to).map(({ toId }) => toId)))
-        loads.push(mail.inbox.busyLoadOf(id));
+        loads.push(target.busyLoadOf(id));
     for (const load of loads) {
       total.count += load?.count ?? 0;
       total.bytes += load?.bytes ?? 0;
@@ -40,15 +53,16 @@ export function requireRoomForMessages(
  * Rejecting the handler of a message makes its own lane stuck, so only the higher limit applies to it. Not even that
  * applies if its own actor is full, because two full actors would wait for each other.
  */
-function requireNotHeld(mail: Mail, { fromId, to, toId, reply }: Message, isForwarded: boolean): void {
+function requireNotHeld(mail: MailLoad, { fromId, to, toId, reply }: Message, isForwarded: boolean): void {
   const { inbox, name } = mail;
   if (isForwarded && inbox.isReceiverStuck(fromId)) return;
-  const holds = mail.outboxes.get(to)?.holds ?? [];
+  const target = to === name ? inbox : mail.inboxes?.get(to);
+  const holds = mail.outboxes?.get(to)?.holds ?? [];
   const isHeld = (sender: string): boolean =>
     holds.some(([id, from, isBusy]) => id === toId && from === sender && !(isBusy && isForwarded));
-  if (to === name ? inbox.isReceiverStuck(toId) : isHeld('')) throw tooManyStuck(to, toId, loadMax);
+  if (target ? target.isReceiverStuck(toId) : isHeld('')) throw tooManyStuck(to, toId, loadMax);
   if (isForwarded) return;
-  if (to === name ? inbox.isLaneFull({ from: name, fromId, toId }) : isHeld(fromId))
+  if (target ? target.isLaneFull({ from: name, fromId, toId }) : isHeld(fromId))
     throw tooManyStuck(to, toId, stuckLaneMax);
   // A reply is never rejected, so the request for it has to be.
   if (reply === null) return;

@@ -1,9 +1,10 @@
 /** Turns the `Effects` of a proposer into the rows of one commit. */
-import type { RowBatch } from '@quorate/consensus/internal';
+import type { RowBatch, RowContents } from '@quorate/consensus/internal';
 import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
 import { type AddedKey, type Change, type Effects, holdingTag, tagOf } from '../replicated/effects.ts';
 import { bytesFrom, textKey } from '../replicated/pages/bytes.ts';
 import { patched } from '../replicated/patch.ts';
+import { addContents, type Claims } from './batch-contents.ts';
 import { packAnswer, packTimers } from './row-format.ts';
 import { dueTimeOf, type LoadedActor, type View } from './view.ts';
 
@@ -11,24 +12,22 @@ import { dueTimeOf, type LoadedActor, type View } from './view.ts';
 const keyGraceMs = 1_000;
 
 export class Batch {
-  readonly rows: RowBatch;
-  /** The actors whose changes are left out, because they send messages. Only a timer before a call gets that far. */
-  readonly refused = new Set<string>();
+  readonly rows: RowBatch & RowContents;
+  /** The actors that may have further messages to run. */
+  readonly withMail: string[] = [];
   readonly #view: View;
-  readonly #isWake: boolean;
   readonly #written: [LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]][] = [];
 
   /** @param effects undefined if all work has to wait */
   constructor(
     view: View,
     effects: Effects | undefined,
-    { kind, turnMs, isWake }: Pick<RowBatch, 'kind' | 'turnMs'> & { isWake: boolean },
+    { kind, turnMs, isWake, claims }: Pick<RowBatch, 'kind' | 'turnMs'> & { isWake: boolean; claims: Claims },
   ) {
     const [, tag = 0, changes = [], defaults = []] = effects ?? [];
     const held = new Set(changes.flatMap(([id, baseTag]) => (baseTag === holdingTag ? [id] : [])));
     const byId = new Map(changes.filter((one) => one[1] !== holdingTag).map((one) => [one[0], one]));
     this.#view = view;
-    this.#isWake = isWake;
     this.rows = {
       kind,
       turnMs,
@@ -42,17 +41,31 @@ export class Batch {
       keys: [],
       wakes: [],
       passed: [],
-      held: Array.from(held, textKey),
+      held: [],
+      nowMs: view.wall.startMs,
+      dropped: [],
+      written: [],
+      taken: [],
+      sent: [],
+      jobs: [],
     };
     for (const loaded of view.ready) {
-      const { id, actor, turn } = loaded;
+      const { id, actor, turn, entries } = loaded;
       const change = byId.get(id);
-      if (change?.[5]) this.refused.add(id);
-      else this.#add(loaded, change === undefined ? actor : changed(actor, change, tag), change?.[7] ?? []);
+      this.#add(loaded, change === undefined ? actor : changed(actor, change, tag), change);
+      if (change !== undefined) addContents(this.rows, change, view, claims);
+      const keepsMail = !view.left.has(id) && hasMailAfter(loaded, change);
+      if (keepsMail) this.withMail.push(id);
+      // Another instance has changed the actor under a handler, which is a conflict even if nothing is written.
+      if (entries?.discarded === 'changed') held.add(id);
       const isDone =
-        change !== undefined || view.left.has(id) || (isWake && dueTimeOf(actor) > view.wall.nowMs);
-      if (turn === 'own' && isDone && !held.has(id)) this.rows.passed.push(textKey(id));
+        change !== undefined ||
+        view.left.has(id) ||
+        (isWake && !keepsMail && dueTimeOf(actor) > view.wall.nowMs);
+      if (turn === 'own' && isDone && !held.has(id) && !entries?.discarded)
+        this.rows.passed.push(textKey(id));
     }
+    for (const id of held) this.rows.held.push(textKey(id));
   }
 
   get isEmpty(): boolean {
@@ -69,13 +82,14 @@ export class Batch {
     }
   }
 
-  #add(loaded: LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]): void {
+  #add(loaded: LoadedActor, after: Actor | undefined, change: Change | undefined): void {
+    const keys = change?.[7] ?? [];
     const { nowMs, isAgreed } = this.#view.wall;
     const { actor: before, row } = loaded;
     const dueMs = dueTimeOf(after);
-    const movesWake = this.#movesWake(dueTimeOf(before), dueMs);
+    const movesWake = this.#movesWake(loaded, dueTimeOf(before), dueMs);
     // A handler that has only read takes effect at the snapshot, and needs no lock.
-    if (after === before && keys.length === 0 && !movesWake) return;
+    if (after === before && keys.length === 0 && !movesWake && !change?.[5]) return;
     const id = textKey(loaded.id);
     this.#written.push([loaded, after, keys]);
     this.rows.changes.push({
@@ -86,6 +100,7 @@ export class Batch {
       timers: after && after.timers !== before?.timers ? packTimers(after.timers) : undefined,
       state: after?.state === before?.state ? undefined : after?.state,
       isRemoved: after === undefined,
+      changesCollections: change?.[6] ? true : undefined,
     });
     // A wake in the past would lie behind the cursors of the polls.
     if (movesWake)
@@ -100,11 +115,17 @@ export class Batch {
   }
 
   /** Work that is still due keeps its claim, and a timer that a call has postponed keeps its early wake. */
-  #movesWake(beforeMs: number, afterMs: number): boolean {
+  #movesWake({ isWoken }: LoadedActor, beforeMs: number, afterMs: number): boolean {
     const { nowMs } = this.#view.wall;
-    if (this.#isWake || beforeMs <= nowMs) return afterMs > nowMs;
+    if (isWoken || beforeMs <= nowMs) return afterMs > nowMs;
     return afterMs < beforeMs || (Number.isFinite(beforeMs) && !Number.isFinite(afterMs));
   }
+}
+
+function hasMailAfter({ mail }: LoadedActor, change: Change | undefined): boolean {
+  if (mail === undefined) return false;
+  const [, , handled = [], failed = []] = change?.[5] ?? [];
+  return mail.hasMore || mail.count > handled.length + failed.length;
 }
 
 function changed(

@@ -1,5 +1,5 @@
 /** Durable actors as rows of PostgreSQL, in the thread of a node. See `docs/design/actor-rows.md`. */
-import { notOnRows, type RowHome, type RowHost } from '@quorate/consensus/internal';
+import type { RowHome, RowHost } from '@quorate/consensus/internal';
 import type { ActorCode } from '../thread/task-runner.ts';
 import { AgreedTime } from './agreed-time.ts';
 import { Poller } from './poller.ts';
@@ -11,8 +11,6 @@ export function startRowHome(host: RowHost): RowHome {
   return {
     async open({ name, code: given, threads, register }) {
       const code = given as ActorCode;
-      for (const part of ['collections', 'tasks'] as const)
-        if (code.handlers[part].size > 0) throw notOnRows(`the ${part} of the actors "${name}"`);
       return RowGroup.open({ host, time, poller, name, code, threads, kind: await register() });
     },
   };

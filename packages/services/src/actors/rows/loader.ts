@@ -1,27 +1,49 @@
-/** Reads the actors of one definition into views. Only the recorded defaults are kept from one read to the next. */
-import type { ActorRow, ActorRows, RowReading, RowRequest } from '@quorate/consensus/internal';
+/** Reads the actors of one definition into views. Of the data, only the recorded defaults are kept from one read to the next. */
+import type {
+  ActorRow,
+  ActorRows,
+  RowCollections,
+  RowMail,
+  RowReading,
+  RowRequest,
+  RowSpan,
+} from '@quorate/consensus/internal';
 import { Defaults } from '../replicated/defaults.ts';
 import { type PackedState, stateToBytes } from '../replicated/packed-state.ts';
 import { textKey, textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
-import { actorOf, unpackAnswer } from './row-format.ts';
-import { View } from './view.ts';
+import type { Backlogs } from './backlogs.ts';
+import { EntryFetcher, type FetcherParts, type Misses } from './entry-fetcher.ts';
+import { actorOf, unpackAnswer, unpackMessage } from './row-format.ts';
+import { type LoadedActor, View } from './view.ts';
 
-/** An actor, and perhaps one of its idempotency keys. */
+/** An actor, and perhaps one of its idempotency keys or its messages. */
 export interface Need {
   readonly id: string;
   readonly key?: string | undefined;
+  readonly hasMail?: boolean;
+  /** See `LoadedActor`. */
+  readonly isWoken?: boolean;
 }
 
-export interface LoaderParts {
-  readonly name: string;
+export interface LoaderParts extends Omit<FetcherParts, 'fetch'> {
+  readonly backlogs: Backlogs;
+  readonly hasCollections: boolean;
   readonly kind: number;
   readonly rows: ActorRows;
   readonly time: AgreedTime;
   readonly onNewDefaults: () => void;
 }
 
+type Item = readonly [Need, RowRequest['wanted'][number]];
+
+/** A proposer runs no more messages in one entry. */
+const mailPerLoad = 1_024;
+const mailPerActor = { min: 2, max: 256 };
+const missesMax = 4_096;
+
 export class Loader {
+  readonly #misses = new Map<string, Misses>();
   readonly #parts: LoaderParts;
   #defaults = new Defaults();
   #defaultsVersion = '';
@@ -35,24 +57,55 @@ export class Loader {
    * @returns also the first needs, which the view covers. The others exceed the bounds of a statement.
    */
   async read<One extends Need>(needs: readonly One[], turnMs?: number): Promise<[View, covered: One[]]> {
-    const { kind, rows } = this.#parts;
-    const ids = new Set<string>();
-    const items: Need[] = [];
-    const ends = needs.map(({ id, key }) => {
-      if (!ids.has(id)) items.push({ id });
-      ids.add(id);
-      return key === undefined ? items.length : items.push({ id, key });
-    });
-    const wanted = items.map(({ id, key }) =>
-      key === undefined ? { id: textKey(id) } : { id: textKey(id), key: textKey(key) },
+    const { kind, rows, time, hasCollections } = this.#parts;
+    const mail = Math.min(
+      mailPerActor.max,
+      Math.max(mailPerActor.min, Math.floor(mailPerLoad / needs.length)),
     );
-    const request: RowRequest = { kind, wanted, defaultsVersion: this.#defaultsVersion };
+    const ids = new Set<string>();
+    const items: Item[] = [];
+    const ends = needs.map((need) => {
+      const id = textKey(need.id);
+      if (!ids.has(id)) {
+        ids.add(id);
+        items.push([need, { id }]);
+        if (hasCollections && turnMs !== undefined)
+          items.push([need, { id, spans: this.#misses.get(need.id)?.spans ?? [] }]);
+      }
+      if (need.key !== undefined) items.push([need, { id, key: textKey(need.key) }]);
+      else if (need.hasMail) items.push([need, { id, mail }]);
+      return items.length;
+    });
+    const wanted = items.map((item) => item[1]);
+    const request: RowRequest = {
+      kind,
+      wanted,
+      nowMs: time.now().startMs,
+      defaultsVersion: this.#defaultsVersion,
+    };
     const reading = await (turnMs === undefined ? rows.read(request) : rows.load(request, turnMs));
     this.#noteDefaults(reading);
-    return [
-      this.#viewOf(items, reading),
-      needs.filter((_, at) => (ends[at] as number) <= reading.items.length),
-    ];
+    const covered = needs.filter((_, at) => (ends[at] as number) <= reading.items.length);
+    return [this.#viewOf(items.slice(0, ends[covered.length - 1]), reading, turnMs), covered];
+  }
+
+  /** To be called when the handlers of a round have returned, or were found to be slow. */
+  noteMisses({ ready }: View): void {
+    if (!this.#parts.hasCollections) return;
+    if (this.#misses.size > missesMax) this.#misses.clear();
+    for (const { id, entries } of ready) {
+      const misses = entries?.endRound();
+      if (misses === undefined) this.#misses.delete(id);
+      else this.#misses.set(id, misses);
+    }
+  }
+
+  /** It is a load, so a handler that waits for entries keeps its turn. */
+  async #fetch(id: string, spans: readonly RowSpan[], turnMs: number): Promise<RowCollections> {
+    const { kind, rows } = this.#parts;
+    const wanted = [{ id: textKey(id), spans }];
+    const { items } = await rows.load({ kind, wanted, defaultsVersion: this.#defaultsVersion }, turnMs);
+    return items[0] as RowCollections;
   }
 
   #noteDefaults({ defaults, defaultsVersion }: RowReading): void {
@@ -68,17 +121,30 @@ export class Loader {
     this.#parts.onNewDefaults();
   }
 
-  #viewOf(items: readonly Need[], reading: RowReading): View {
-    const view = new View(this.#parts.name, this.#defaults, this.#parts.time.now());
-    reading.items.forEach((found, at) => {
-      const { id, key } = items[at] as Need;
-      if (key === undefined) {
+  #viewOf(items: readonly Item[], reading: RowReading, turnMs = 0): View {
+    const { backlogs, time, clock, onFailure } = this.#parts;
+    const view = new View(backlogs, this.#defaults, time.now());
+    const fetching: FetcherParts = { clock, onFailure, fetch: (id, spans) => this.#fetch(id, spans, turnMs) };
+    items.forEach(([{ id, key, isWoken = false }, wanted], at) => {
+      const found = reading.items[at];
+      const loaded = view.loaded.get(id);
+      if (loaded === undefined) {
         const row = (found ?? undefined) as ActorRow | undefined;
-        const isOwn = reading.turns.get(textKey(id));
+        const isOwn = reading.turns.get(wanted.id);
         const turn = isOwn === undefined ? undefined : isOwn ? 'own' : 'other';
-        view.loaded.set(id, { id, row, turn, actor: row && actorOf(row), answers: new Map() });
-      } else if (typeof found === 'string') view.loaded.get(id)?.answers.set(key, unpackAnswer(found));
+        view.loaded.set(id, { id, row, turn, isWoken, actor: row && actorOf(row), answers: new Map() });
+      } else if (loaded.turn === 'other') return;
+      else if (wanted.spans)
+        loaded.entries = new EntryFetcher(fetching, found as RowCollections, this.#misses.get(id));
+      else if (wanted.mail) addMail(view, loaded, found as RowMail);
+      else if (typeof found === 'string') loaded.answers.set(key as string, unpackAnswer(found));
     });
     return view;
   }
+}
+
+function addMail(view: View, loaded: LoadedActor, { messages, hasMore }: RowMail): void {
+  for (const [number, body, attempts, trace] of messages)
+    view.messages.set(number, { message: unpackMessage(body), attempts, trace: trace ?? undefined });
+  loaded.mail = { count: messages.length, hasMore };
 }

@@ -1,22 +1,27 @@
-/** Claims the due wakes and sweeps the expired keys of all definitions, with one statement at a time. */
+/** Claims the due wakes and lanes of all definitions, sweeps them and looks for their jobs, with one statement at a time. */
 import type { RowHost, RowPoll, RowPollResult } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
+import type { JobOutbox } from './job-outbox.ts';
 import { Steps } from './steps.ts';
 
 export interface Polled {
+  readonly name: string;
   readonly kind: number;
   readonly hasRoomForWakes: boolean;
   /** Whether its code has lately been too old for an actor. */
   readonly yields: boolean;
+  readonly outbox: Pick<JobOutbox, 'isAwaited' | 'notePoll'>;
   wake(ids: readonly string[]): void;
+  deliver(id: string): void;
   noteFailure(line: string): void;
 }
 
-/** The first two are agreed times, and the others are by the monotonic clock. */
+/** The first three are agreed times, and the others are by the monotonic clock. */
 interface Cursors {
   wakesFromMs: number;
+  lanesFromMs: number;
   keysFromMs: number;
   sweepAtMs: number;
   rewindAtMs: number;
@@ -29,6 +34,7 @@ const pollMsMin = 5;
 const sweepEveryMs = 2_000;
 /** A commit that an outage has delayed can add rows behind the cursors. */
 const rewindEveryMs = 30_000;
+const rewound = { wakesFromMs: 0, lanesFromMs: 0, keysFromMs: 0 };
 
 export class Poller {
   readonly #host: RowHost;
@@ -44,8 +50,14 @@ export class Poller {
   }
 
   add(polled: Polled): void {
-    this.#cursors.set(polled, { wakesFromMs: 0, keysFromMs: 0, sweepAtMs: 0, rewindAtMs: 0 });
+    this.#cursors.set(polled, { ...rewound, sweepAtMs: 0, rewindAtMs: 0 });
     this.#steps.within(0);
+  }
+
+  /** The definition with this name, if this instance runs it. */
+  find(name: string): Polled | undefined {
+    for (const polled of this.#cursors.keys()) if (polled.name === name) return polled;
+    return undefined;
   }
 
   /** @param dueMs an agreed time at which a wake is due */
@@ -58,13 +70,12 @@ export class Poller {
     const { rows, ended } = this.#host;
     if (ended.aborted) return;
     this.#steps.within(pollEveryMs);
-    const { nowMs, isAgreed } = this.#time.now();
-    // Without the time it still polls, because an instance vouches for the commits that it has seen.
-    const polled = isAgreed ? [...this.#cursors] : [];
+    const { startMs, isAgreed } = this.#time.now();
+    const polled = [...this.#cursors];
     try {
       const results = await rows.poll(
-        nowMs,
-        polled.map((one) => this.#requestOf(...one)),
+        startMs,
+        polled.map((one) => this.#requestOf(...one, isAgreed)),
       );
       for (const [at, result] of results.entries()) this.#note(...(polled[at] as [Polled, Cursors]), result);
     } catch (error) {
@@ -72,27 +83,39 @@ export class Poller {
     }
   }
 
-  #requestOf({ kind, hasRoomForWakes, yields }: Polled, cursors: Cursors): RowPoll {
+  /** As on the log, messages and jobs move even while the clocks do not agree. */
+  #requestOf(
+    { kind, hasRoomForWakes, yields, outbox }: Polled,
+    cursors: Cursors,
+    isAgreed: boolean,
+  ): RowPoll {
     const nowMs = this.#host.clock.nowMs();
     if (nowMs >= cursors.rewindAtMs)
-      Object.assign(cursors, { wakesFromMs: 0, keysFromMs: 0, rewindAtMs: nowMs + rewindEveryMs });
+      Object.assign(cursors, { ...rewound, rewindAtMs: nowMs + rewindEveryMs });
     return {
       kind,
       yields,
-      wakesFromMs: hasRoomForWakes ? cursors.wakesFromMs : null,
-      keysFromMs: nowMs >= cursors.sweepAtMs ? cursors.keysFromMs : null,
+      wantsJobs: outbox.isAwaited,
+      lanesFromMs: hasRoomForWakes ? cursors.lanesFromMs : null,
+      wakesFromMs: isAgreed && hasRoomForWakes ? cursors.wakesFromMs : null,
+      keysFromMs: isAgreed && nowMs >= cursors.sweepAtMs ? cursors.keysFromMs : null,
     };
   }
 
-  #note(polled: Polled, cursors: Cursors, { wakes, keys }: RowPollResult): void {
+  #note(polled: Polled, cursors: Cursors, { wakes, lanes, keys, jobs, hasGarbage }: RowPollResult): void {
     this.#cursors.delete(polled);
     this.#cursors.set(polled, cursors);
     if (keys !== null) {
       cursors.keysFromMs = keys.fromMs;
-      if (keys.hasMore) this.#steps.within(pollMsMin);
+      if (keys.hasMore || hasGarbage) this.#steps.within(pollMsMin);
       else cursors.sweepAtMs = this.#host.clock.nowMs() + sweepEveryMs;
     }
-    if (wakes === null) return this.#steps.within(pollEveryMs / 10);
+    if (jobs !== null) polled.outbox.notePoll(jobs);
+    if (lanes === null) return this.#steps.within(pollEveryMs / 10);
+    cursors.lanesFromMs = lanes.fromMs;
+    for (const id of lanes.ids) polled.deliver(textOf(id));
+    if (lanes.nextMs !== null && !polled.yields) this.#steps.within(pollMsMin);
+    if (wakes === null) return;
     cursors.wakesFromMs = wakes.fromMs;
     if (wakes.ids.length > 0) polled.wake(wakes.ids.map(textOf));
     // Work for newer code comes back, and must not keep the database busy.

@@ -1,8 +1,9 @@
 /** The calls and wakes of one definition that wait for a round. The two kinds take turns. */
-import { notOnRows, type RowHost } from '@quorate/consensus/internal';
+import type { RowHost } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { type AnyCall, actorCommandKind, turnMs } from '../message.ts';
 import { keyedOutcomeOf, outcomeOf } from '../replicated/call-outcomes.ts';
+import type { Backlogs } from './backlogs.ts';
 import type { Loader, Need } from './loader.ts';
 import { firstOf, Request } from './request.ts';
 import type { RoundResult, RoundRunner } from './round.ts';
@@ -12,6 +13,7 @@ import { dueTimeOf, type View } from './view.ts';
 export interface RoundQueueParts {
   readonly host: RowHost;
   readonly loader: Loader;
+  readonly backlogs: Backlogs;
   readonly runner: RoundRunner;
   /** Called with the view of each round, after its commit. */
   readonly onRound: (view: View) => void;
@@ -35,7 +37,7 @@ export class RoundQueue {
   readonly #parts: RoundQueueParts;
   readonly #steps: Steps;
   readonly #calls = new Set<WaitingCall>();
-  readonly #wakes = new Set<string>();
+  readonly #wakes = new Map<string, Need>();
   #size = round.sizeMax;
   #pauseMs = 0;
   /** An instance with a slow link gets longer turns. */
@@ -69,8 +71,18 @@ export class RoundQueue {
 
   /** Without ids, it only records the defaults that are missing. */
   wake(ids: readonly string[]): void {
-    for (const id of ids) this.#wakes.add(id);
+    for (const id of ids) this.#addWake({ id, isWoken: true });
     this.#steps.within(0);
+  }
+
+  /** Messages wait for this actor. */
+  deliver(id: string): void {
+    this.#addWake({ id, hasMail: true });
+    this.#steps.within(0);
+  }
+
+  #addWake(need: Need): void {
+    this.#wakes.set(need.id, { ...this.#wakes.get(need.id), ...need });
   }
 
   async #step(): Promise<void> {
@@ -87,14 +99,14 @@ export class RoundQueue {
       hasFailed = true;
       for (const { request } of calls) request.reject(error);
     }
-    const wakes = firstOf(this.#wakes, this.#size);
+    const wakes = firstOf(this.#wakes.values(), this.#size);
+    for (const { id } of wakes) this.#wakes.delete(id);
     try {
       if (wakes.length > 0 || runner.proposer.mayLackDefaults)
         hasAdvanced = (await this.#runWakes(wakes)) || hasAdvanced;
     } catch (error) {
       hasFailed = true;
       // Their claims expire, and a later poll finds them again.
-      for (const id of wakes) this.#wakes.delete(id);
       onFailure(messageOf(error));
     }
     const tookMs = host.clock.nowMs() - beganAtMs;
@@ -108,9 +120,9 @@ export class RoundQueue {
     if (this.#calls.size + this.#wakes.size > 0) this.#steps.within(this.#pauseMs);
   }
 
-  /** @returns whether a call was answered */
+  /** @returns whether a call was answered, or can run in the next round */
   async #runCalls(taken: readonly WaitingCall[]): Promise<boolean> {
-    const [view, covered] = await this.#parts.loader.read(taken, this.#turnMs);
+    const [view, covered] = await this.#load(taken);
     const running: WaitingCall[] = [];
     for (const one of covered) {
       if (view.loaded.get(one.id)?.turn === 'other') this.#awaitTurn(one);
@@ -118,14 +130,15 @@ export class RoundQueue {
     }
     if (running.length === 0) return false;
     for (const { request } of running) request.awaits = 'commit';
-    const { logged, stored, lost, refused } = await this.#run(
+    const { logged, stored, lost } = await this.#run(
       view,
       running.map(({ call }) => call),
     );
     logged.forEach((call, at) => {
       const one = running[at] as WaitingCall;
-      if (refused.has(one.id)) one.request.reject(notOnRows('send, which a due timer of this actor calls,'));
-      else if (lost.has(one.id)) this.#awaitTurn(one);
+      if (lost.has(one.id)) this.#awaitTurn(one);
+      else if (call[1] === undefined && view.loaded.get(one.id)?.entries?.discarded)
+        one.request.awaits = 'rows';
       else
         one.request.resolve(() =>
           call[0] === actorCommandKind.call
@@ -142,24 +155,31 @@ export class RoundQueue {
     if (this.#calls.delete(call)) this.#calls.add(call);
   }
 
-  /** @returns whether a wake is done, or has changed its actor */
-  async #runWakes(ids: readonly string[]): Promise<boolean> {
-    const [view, covered] = await this.#parts.loader.read(
-      ids.map((id) => ({ id })),
-      this.#turnMs,
+  /** @returns whether a wake is done, has changed its actor, or can run in the next round */
+  async #runWakes(needs: readonly Need[]): Promise<boolean> {
+    const [view, covered] = await this.#load(needs);
+    for (const need of needs.slice(covered.length)) this.#addWake(need);
+    const { stored, lost, withMail } = await this.#run(view, []);
+    for (const id of withMail) this.#addWake({ id, hasMail: true });
+    for (const need of covered)
+      if (view.loaded.get(need.id)?.turn === 'other' || lost.has(need.id)) this.#addWake(need);
+    return (
+      stored.includes(true) ||
+      view.ready.some(({ id, entries }) => entries?.discarded || !this.#wakes.has(id))
     );
-    for (const { id } of covered) this.#wakes.delete(id);
-    const { stored, lost } = await this.#run(view, []);
-    for (const { id, turn } of view.loaded.values())
-      if (turn === 'other' || lost.has(id)) this.#wakes.add(id);
-    return stored.includes(true) || covered.some(({ id }) => !this.#wakes.has(id));
+  }
+
+  async #load<One extends Need>(needs: readonly One[]): Promise<[View, covered: One[]]> {
+    const { backlogs, loader } = this.#parts;
+    if (backlogs.isOutdated) await backlogs.count();
+    return loader.read(needs, this.#turnMs);
   }
 
   async #run(view: View, calls: readonly AnyCall[]): Promise<RoundResult> {
     const result = await this.#parts.runner.run(view, calls, this.#turnMs);
     const { nowMs, isAgreed } = view.wall;
     for (const { id, actor } of view.ready)
-      if (isAgreed && dueTimeOf(actor) <= nowMs && !view.left.has(id)) this.#wakes.add(id);
+      if (isAgreed && dueTimeOf(actor) <= nowMs && !view.left.has(id)) this.#addWake({ id, isWoken: true });
     this.#parts.onRound(view);
     return result;
   }

@@ -1,6 +1,11 @@
 /** One round: the proposer of the log runs the handlers on a view, and one statement commits their effects. */
 import { randomInt } from 'node:crypto';
-import { etcdCommandBytesMax, type HandlerThreads, type RowHost } from '@quorate/consensus/internal';
+import {
+  etcdCommandBytesMax,
+  type HandlerThreads,
+  type RowContents,
+  type RowHost,
+} from '@quorate/consensus/internal';
 import { seededRandom } from '@quorate/core';
 import type { AnyCall } from '../message.ts';
 import { Proposer } from '../proposer/proposer.ts';
@@ -8,6 +13,7 @@ import { decodeEffects, type LoggedCall, type LoggedKeyedCall } from '../replica
 import { textOf } from '../replicated/pages/bytes.ts';
 import type { ActorCode } from '../thread/task-runner.ts';
 import { Batch } from './batch.ts';
+import type { Claims } from './batch-contents.ts';
 import type { View } from './view.ts';
 
 export interface RoundParts {
@@ -17,7 +23,14 @@ export interface RoundParts {
   readonly threads: HandlerThreads;
 }
 
-export interface RoundResult extends Pick<Batch, 'refused'> {
+export interface RunnerParts extends RoundParts {
+  readonly claims: Claims;
+  /** Called when the handlers have returned, or were found to be slow. */
+  readonly onPrepared: (view: View) => void;
+  readonly onStored: (output: Pick<RowContents, 'sent' | 'jobs'>) => void;
+}
+
+export interface RoundResult extends Pick<Batch, 'withMail'> {
   /** One for each call. */
   readonly logged: readonly (LoggedCall | LoggedKeyedCall)[];
   /** Whether each change has counted. */
@@ -28,12 +41,12 @@ export interface RoundResult extends Pick<Batch, 'refused'> {
 
 export class RoundRunner {
   readonly proposer: Proposer;
-  readonly #parts: RoundParts;
+  readonly #parts: RunnerParts;
   readonly #random = seededRandom(randomInt(2 ** 32));
   /** Set by the round that records the defaults, before anything else uses the proposer. */
   #view!: View;
 
-  constructor(parts: RoundParts) {
+  constructor(parts: RunnerParts) {
     this.#parts = parts;
     this.proposer = new Proposer(
       { ...parts.code, keepsDictionaries: true },
@@ -42,9 +55,9 @@ export class RoundRunner {
     );
   }
 
-  /** One at a time. Without calls it runs the due timers. Afterwards the view shows what has counted. */
+  /** One at a time. Without calls it runs the due timers and messages. Afterwards the view shows what has counted. */
   async run(view: View, calls: readonly AnyCall[], turnMs: number): Promise<RoundResult> {
-    const { host, kind, threads } = this.#parts;
+    const { host, kind, threads, claims, onPrepared, onStored } = this.#parts;
     this.#view = view;
     const prepared = await this.proposer.prepare(calls, {
       clock: host.clock,
@@ -56,18 +69,23 @@ export class RoundRunner {
       stamp: { ms: view.wall.startMs, isAgreed: view.wall.isAgreed },
       threads,
     });
+    onPrepared(view);
     const entry = typeof prepared === 'object' ? prepared : undefined;
     const effects = entry && decodeEffects(entry.effects);
     const isWake = calls.length === 0;
-    const batch = new Batch(view, effects, { kind, turnMs, isWake });
-    const { refused } = batch;
+    const batch = new Batch(view, effects, { kind, turnMs, isWake, claims });
+    const { rows, withMail } = batch;
+    const logged = (entry?.commands ?? []) as RoundResult['logged'];
     let stored: boolean[] = [];
     try {
       // The load may have seen a commit that the standby lacks. Only a later commit shows that an answer will last.
-      const lost = new Set(isWake && batch.isEmpty ? [] : (await host.rows.commit(batch.rows)).map(textOf));
+      const hasAnswers = logged.some((call) => call[1] !== undefined);
+      const lost = new Set(!hasAnswers && batch.isEmpty ? [] : (await host.rows.commit(rows)).map(textOf));
+      const counts = ({ id }: { readonly id: string }): boolean => !lost.has(textOf(id));
+      onStored({ sent: rows.sent.filter(counts), jobs: rows.jobs.filter(counts) });
       batch.applyToView(lost);
-      stored = effects?.[2].map(([id]) => !lost.has(id) && !refused.has(id)) ?? [];
-      return { logged: (entry?.commands ?? []) as RoundResult['logged'], stored, lost, refused };
+      stored = effects?.[2].map(([id]) => !lost.has(id)) ?? [];
+      return { logged, stored, lost, withMail };
     } finally {
       // The database keeps the turns. Like a wake, a round takes no place in the proposer's own queues.
       if (effects !== undefined)

@@ -1,7 +1,10 @@
 /** The actors of one definition in rows. It answers the commands and queries of a group, as far as rows have them. */
-import { notOnRows, type RowKind } from '@quorate/consensus/internal';
+import { notOnRows, type RowContents, type RowKind } from '@quorate/consensus/internal';
 import { type ActorQuery, isCall } from '../message.ts';
+import { textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
+import { Backlogs } from './backlogs.ts';
+import { isJobCommand, JobOutbox } from './job-outbox.ts';
 import { Loader } from './loader.ts';
 import type { Polled, Poller } from './poller.ts';
 import { Reads } from './reads.ts';
@@ -24,7 +27,9 @@ interface Problem {
 const problemKeptMs = 15_000;
 
 export class RowGroup implements RowKind, Polled {
+  readonly name: string;
   readonly kind: number;
+  readonly outbox: JobOutbox;
   readonly #parts: RowGroupParts;
   readonly #runner: RoundRunner;
   readonly #queue: RoundQueue;
@@ -41,23 +46,39 @@ export class RowGroup implements RowKind, Polled {
 
   private constructor(parts: RowGroupParts) {
     const { host } = parts;
-    const runner = new RoundRunner(parts);
+    const backlogs = new Backlogs(parts);
+    const runner = new RoundRunner({
+      ...parts,
+      claims: (to) => parts.poller.find(to)?.hasRoomForWakes === true,
+      onPrepared: (view): void => loader.noteMisses(view),
+      onStored: (output) => {
+        backlogs.noteStored(output);
+        this.#passOn(output);
+      },
+    });
     const { proposer } = runner;
     const loader = new Loader({
       ...parts,
       rows: host.rows,
+      clock: host.clock,
+      backlogs,
+      hasCollections: parts.code.handlers.collections.size > 0,
+      onFailure: (line) => this.noteFailure(line),
       // During a rollout, older code withdraws the default of a field that this code has added.
       onNewDefaults: () => {
         if (!proposer.mayLackDefaults) this.wake([]);
         proposer.mayLackDefaults = true;
       },
     });
+    this.name = parts.name;
     this.kind = parts.kind;
+    this.outbox = new JobOutbox({ ...parts, deliver: (id) => this.deliver(id) });
     this.#parts = parts;
     this.#runner = runner;
     this.#queue = new RoundQueue({
       host,
       loader,
+      backlogs,
       runner,
       onRound: (view) => this.#noteRound(view),
       onFailure: (line) => this.noteFailure(line),
@@ -87,11 +108,12 @@ export class RowGroup implements RowKind, Polled {
   }
 
   propose(command: unknown, bytes: number, deadlineMs: number): Promise<() => unknown> {
-    if (!isCall(command)) throw notOnRows('messages and jobs');
-    return this.#queue.call(command, bytes, deadlineMs);
+    if (isCall(command)) return this.#queue.call(command, bytes, deadlineMs);
+    if (isJobCommand(command)) return this.outbox.propose(command, deadlineMs);
+    throw notOnRows('this command');
   }
 
-  async query(given: unknown, deadlineMs: number): Promise<unknown> {
+  async query(given: unknown, deadlineMs: number, signal?: AbortSignal): Promise<unknown> {
     const query = given as ActorQuery;
     switch (query[0]) {
       case 'get':
@@ -100,6 +122,11 @@ export class RowGroup implements RowKind, Polled {
         return this.#reads.get(query[1], deadlineMs, query[4]);
       case 'list':
         return this.#reads.list(query[1], query[2], deadlineMs);
+      case 'outbox':
+      case 'outboxCreatedAt':
+      case 'awaited':
+      case 'settler':
+        return this.outbox.query(query, deadlineMs, signal);
       case 'name':
         return query[1] === true || this.#parts.name;
       case 'turn':
@@ -116,12 +143,23 @@ export class RowGroup implements RowKind, Polled {
     this.#queue.wake(ids);
   }
 
+  deliver(id: string): void {
+    this.#queue.deliver(id);
+  }
+
   noteFailure(cause: string): void {
     const { host, name } = this.#parts;
     if (host.ended.aborted) return;
-    const line = `cannot run the timers of the actors "${name}", and keeps trying (${cause})`;
+    const line = `cannot run the timers or messages of the actors "${name}", and keeps trying (${cause})`;
     if (this.#recent(this.#failure) === undefined) host.warn(`this instance ${line}`);
     this.#failure = { line, atMs: host.clock.nowMs() };
+  }
+
+  /** This instance goes on with what it has stored, so that nothing waits for a poll. */
+  #passOn({ sent, jobs }: Pick<RowContents, 'sent' | 'jobs'>): void {
+    for (const { to, toId, isClaimed } of sent)
+      if (isClaimed) this.#parts.poller.find(to)?.deliver(textOf(toId));
+    if (jobs.length > 0) this.outbox.noteEnqueued();
   }
 
   #noteRound({ left, ready, wall }: View): void {

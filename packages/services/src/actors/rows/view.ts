@@ -1,5 +1,6 @@
 /** Some actors as one snapshot shows them. It is what a proposer reads in place of the state of a group. */
-import { type ActorRow, notOnRows } from '@quorate/consensus/internal';
+import type { ActorRow } from '@quorate/consensus/internal';
+import type { Message } from '../message.ts';
 import type { ProposerState } from '../proposer/proposer-state.ts';
 import { type Actor, wakeTimeOf } from '../replicated/actor-table.ts';
 import type { Defaults } from '../replicated/defaults.ts';
@@ -8,6 +9,7 @@ import type { KnownKeys } from '../replicated/key-rules.ts';
 import { noRows, type StoredRows } from '../replicated/pages/collections.ts';
 import type { Answer } from '../replicated/pages/idempotency-keys.ts';
 import type { Moment } from './agreed-time.ts';
+import type { EntryFetcher } from './entry-fetcher.ts';
 
 export interface LoadedActor {
   readonly id: string;
@@ -17,18 +19,34 @@ export interface LoadedActor {
   /** These two follow the commit of their round. Only the idempotency keys of its calls are loaded. */
   actor: Actor | undefined;
   readonly answers: Map<string, Answer>;
+  /** Whether the round has to move the wake of its timers, which may be claimed. */
+  readonly isWoken: boolean;
+  /** Only in a round, and if the definition has collections. */
+  entries?: EntryFetcher;
+  /** How many of its messages were loaded, and whether others are ready too. */
+  mail?: { readonly count: number; readonly hasMore: boolean };
+}
+
+export interface LoadedMessage {
+  readonly message: Message;
+  readonly attempts: number;
+  readonly trace: string | undefined;
 }
 
 const none = () => [];
 
 export class View implements ProposerState {
   readonly loaded = new Map<string, LoadedActor>();
+  readonly messages = new Map<number, LoadedMessage>();
   /** The actors that this code is too old to run, each with the reason. */
   readonly left = new Map<string, string>();
   readonly defaults: Defaults;
   readonly wall: Moment;
   readonly mail: ProposerState['mail'];
-  readonly hasCollections = false;
+  readonly hasCollections = true;
+  readonly requireRoomFor: ProposerState['requireRoomFor'];
+  readonly fetchFor: NonNullable<ProposerState['fetchFor']> = (question, answer) =>
+    this.loaded.get(question[0])?.entries?.answer(question, answer);
   /** Nothing stays set aside after a round, because the claim of a wake expires by itself. */
   readonly hasLeft = false;
   readonly keys: KnownKeys = { get: (id, key) => this.loaded.get(id)?.answers.get(key) };
@@ -39,11 +57,21 @@ export class View implements ProposerState {
     dueBy: (nowMs) => this.ready.flatMap(({ id, actor }) => (dueTimeOf(actor) <= nowMs ? [id] : [])),
   };
 
-  constructor(name: string, defaults: Defaults, wall: Moment) {
+  constructor(
+    { name, requireRoomFor }: Pick<View, 'requireRoomFor'> & { readonly name: string },
+    defaults: Defaults,
+    wall: Moment,
+  ) {
+    // The load has chosen the messages, including the retries that are due.
+    const ready = () =>
+      Array.from(this.messages, ([number, { message }]): [number, Message] => [number, message]).sort(
+        (one, other) => one[0] - other[0],
+      );
+    this.requireRoomFor = requireRoomFor;
     this.mail = {
       name,
-      inbox: { ready: none, retriesDueBy: none, search: none },
-      traces: { get: () => undefined },
+      inbox: { ready, retriesDueBy: none, search: none },
+      traces: { get: (number) => this.messages.get(number)?.trace },
     };
     this.defaults = defaults;
     this.wall = wall;
@@ -54,12 +82,9 @@ export class View implements ProposerState {
     return [...this.loaded.values()].filter(({ turn }) => turn !== 'other');
   }
 
+  /** Handlers read through `fetchFor`. */
   rowsOf(): StoredRows {
     return noRows;
-  }
-
-  requireRoomFor(): void {
-    throw notOnRows('send');
   }
 
   leave(id: string, _message: number | undefined, obstacleOf: ObstacleOf): void {

@@ -16,6 +16,15 @@ import { type CollectionHost, type Findings, TurnCollection } from './turn-colle
  */
 export type Question = readonly [id: string, name: string, ...RowsCall];
 
+/** Takes the place of an answer for which the node has asked a database. */
+export interface FetchedAnswer {
+  readonly trips: number;
+  readonly answer: unknown;
+}
+
+/** For one run of a handler. It is a count and not a time, so that a slow database fails no handler. */
+export const tripsMax = 500;
+
 export interface CollectionParts {
   readonly declared: Handlers['collections'];
   /** False until the group has been upgraded. */
@@ -61,11 +70,12 @@ export class ActorCollections {
     return this.#turn;
   }
 
-  /** A handler can catch an error, so this throws in its place. @throws `runAgain`; Suspension */
+  /** A handler can catch an error, so this throws in its place. @throws `runAgain`; Suspension; CodedError */
   endTurn(): void {
     const turn = this.#turn as RunningTurn;
     turn.hasEnded = true;
     if (this.isUnreadable) throw runAgain;
+    if (turn.tooManyTrips) throw turn.tooManyTrips;
     if (turn.awaitsUpgrade) throw new AwaitedUpgrade(notUpgraded);
   }
 
@@ -83,7 +93,9 @@ export class ActorCollections {
   }
 
   #ask(question: Question): unknown {
-    const answer = this.isUnreadable ? undefined : this.#parts.ask(question);
+    let answer = this.isUnreadable ? undefined : this.#parts.ask(question);
+    if (typeof answer === 'object' && answer !== null && 'trips' in answer)
+      answer = (this.#turn as RunningTurn).countTrips(answer as FetchedAnswer, question[1]);
     if (answer !== undefined) return answer;
     this.isUnreadable = true;
     throw new CodedError(
@@ -98,6 +110,7 @@ class RunningTurn implements TurnCollections, CollectionHost {
   hasEnded = false;
   awaitsUpgrade = false;
   hasMoreToPrune = false;
+  tooManyTrips: Error | undefined;
   readonly used = new Map<string, TurnCollection>();
   readonly #parts: CollectionParts;
   readonly #id: string;
@@ -105,6 +118,7 @@ class RunningTurn implements TurnCollections, CollectionHost {
   #byName: object | undefined;
   #rows = 0;
   #bytes = 0;
+  #trips = 0;
 
   constructor(parts: CollectionParts, id: string, open: CollectionHost['open']) {
     this.#parts = parts;
@@ -131,9 +145,20 @@ class RunningTurn implements TurnCollections, CollectionHost {
       const line = `the actor ${JSON.stringify(this.#id)} used the collection ${JSON.stringify(name)} after its handler had returned, which has no effect`;
       throw invalid('handler', name, synchronousOnly, line);
     }
+    if (this.tooManyTrips) throw this.tooManyTrips;
     if (this.#parts.isAvailable) return;
     this.awaitsUpgrade = true;
     throw new CodedError('ERR_UPGRADE_PENDING', notUpgraded, {});
+  }
+
+  countTrips({ trips, answer }: FetchedAnswer, name: string): unknown {
+    this.#trips += trips;
+    if (this.#trips <= tripsMax) return answer;
+    const line =
+      `one handler needs too many round trips to PostgreSQL for the collection ${JSON.stringify(name)}: ` +
+      'read neighbouring keys with range(), keep what is used together in one entry, or continue in a timer';
+    this.tooManyTrips = overLimit(invalid('handler', undefined, `at most ${tripsMax} round trips`, line));
+    throw this.tooManyTrips;
   }
 
   hasRoomToPrune(bytes: number): boolean {

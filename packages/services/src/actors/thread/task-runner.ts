@@ -268,8 +268,8 @@ export class TaskRunner implements TurnHost {
       return outcome;
     } finally {
       turn.end();
-      // A timer changes its actor anyway, and a run without an agreed time does not count.
-      if (turn.hasReadTime && kind !== 'timer' && this.isTimeAgreed)
+      // A timer changes its actor anyway, and a run without an agreed time or its collections does not count.
+      if (turn.hasReadTime && kind !== 'timer' && this.isTimeAgreed && !running.collections?.isUnreadable)
         pushNote(this.#steps, this.#task, stepKind.readTime, null);
     }
   }

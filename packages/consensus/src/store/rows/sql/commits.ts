@@ -46,6 +46,7 @@ BEGIN
     WHERE c.home = h AND c.writer = me ORDER BY c.number DESC LIMIT 1;
   IF previous.number >= n THEN RETURN previous.result; END IF;
   IF request ? 'register' THEN outcome := to_json(${s}.actor_register_1(caller->>'cluster', request->>'register'));
+  ELSIF request ? 'moves' THEN outcome := to_json(${s}.actor_move_jobs_1((request->>'kind')::int, request->'moves', bytes));
   ELSE outcome := ${s}.actor_store_1(me, request, bytes);
   END IF;
   INSERT INTO ${s}.actor_commits VALUES (h, me, n, here, coalesce(nullif(agreed_ms, 0), previous.agreed, 0), outcome);

@@ -19,3 +19,6 @@ export function bytesAt(place: string): string {
 
 /** For how long other instances leave a wake or a lane to the one that has claimed it. */
 export const claimMs = 2_000;
+
+/** No claim or retry of a lane lasts this long. One that seems to was planned before the clocks were set back. */
+export const laneWaitMsMax = 70_000;

@@ -1,12 +1,40 @@
 /** The routines for messages. The sender's commit inserts a message and the receiver's deletes it, so there are no couriers. */
-import { bytesAt, claimMs, s } from './dialect.ts';
+import { bytesAt, claimMs, isLate, laneWaitMsMax, s } from './dialect.ts';
 
 const taken = `jsonb_to_recordset(taken) x (number bigint, retry bigint, error jsonb),
       LATERAL (SELECT ctid FROM ${s}.actor_messages o WHERE o.kind = k AND o.number = x.number LIMIT 1) place`;
 const sent = `jsonb_to_recordset(sent) x ("to" text, "toId" bytea, lane uuid, body jsonb, sender bytea, trace text,
       "isClaimed" boolean, attempts int, retry bigint, error jsonb)`;
+const lanesWith = (retry: string, limit: string): string =>
+  `(SELECT * FROM ${s}.actor_lanes WHERE kind = k AND id = receiver AND retry ${retry} ORDER BY retry, first LIMIT ${limit})`;
 
 export const mail = `
+-- Returns a RowMail. Of a lane whose retry is due it reads only the first message, which is likely to fail again.
+CREATE FUNCTION ${s}.actor_read_mail_1(k int, receiver bytea, most int, t bigint) RETURNS json LANGUAGE plpgsql STABLE AS $$
+DECLARE l record; one record; items json[] := '{}'; room int := ${2 ** 20}; has_more boolean := false;
+BEGIN
+  FOR l IN ${lanesWith('BETWEEN 1 AND t', 'most / 2')}
+    UNION ALL ${lanesWith(`> t + ${laneWaitMsMax}`, 'most / 2')}
+    UNION ALL ${lanesWith('= 0', 'most')}
+  LOOP
+    has_more := has_more OR l.retry > 0;
+    FOR one IN SELECT * ${messagesOf('l')} LIMIT CASE WHEN l.retry = 0 THEN least(l.count, most) ELSE 1 END LOOP
+      items := array_append(items, json_build_array(one.number, encode(one.body, 'base64'), one.attempts, one.trace));
+      room := room - greatest(octet_length(one.body), ${2 ** 20} / most + 1);
+      IF room <= 0 OR ${isLate} THEN RETURN json_build_object('messages', items, 'hasMore', true); END IF;
+    END LOOP;
+  END LOOP;
+  RETURN json_build_object('messages', items, 'hasMore', has_more);
+END $$;
+
+-- The kinds of the receivers by their names. A message to an unknown name waits until a definition is opened under it.
+CREATE FUNCTION ${s}.actor_receivers_1(k int, sent jsonb) RETURNS jsonb LANGUAGE plpgsql AS $$
+DECLARE owner text := (SELECT cluster FROM ${s}.actor_kinds WHERE kind = k);
+BEGIN
+  RETURN (SELECT jsonb_object_agg(name, coalesce(${s}.actor_kind_1(owner, name), ${s}.actor_register_1(owner, name, false)))
+    FROM (SELECT DISTINCT x->>'to' FROM jsonb_array_elements(sent) x) u (name));
+END $$;
+
 CREATE FUNCTION ${s}.actor_reject_number_1() RETURNS bigint LANGUAGE plpgsql AS $$
 BEGIN
   RAISE check_violation USING MESSAGE = 'the sequence of actor_messages is behind its table, as after a logical replication. '

@@ -1,10 +1,10 @@
 /**
- * The routines that claim due wakes and delete expired keys, both by the agreed time. They skip whatever is locked, and
+ * The routines that claim due wakes and lanes, and delete expired keys. They skip whatever is locked, and
  * wait for no standby: a lost claim or sweep only repeats work.
  *
  * Each search begins at a cursor, because dead entries gather at the start of its index until the next vacuum.
  */
-import { claimMs, isLate, s } from './dialect.ts';
+import { claimMs, isLate, laneWaitMsMax, s } from './dialect.ts';
 import { isLivePlace } from './turns.ts';
 
 /** An instance that yields leaves its expired claims to the others for this long, which covers the skew of their clocks. */
@@ -42,6 +42,24 @@ BEGIN
       ELSE (SELECT due ${wakesThat(false)} AND due BETWEEN t + 1 AND t + 1000 ORDER BY due LIMIT 1) END);
 END $$;
 
+-- One claim makes an instance serve all lanes of a receiver. Its further lanes are postponed for longer, or the backlog of
+-- one actor would fill every poll.
+CREATE FUNCTION ${s}.actor_claim_lanes_1(k int, me text, t bigint, low bigint, yields boolean) RETURNS json LANGUAGE plpgsql AS $$
+DECLARE places tid[]; due_end bigint; ids text[] := '{}';
+BEGIN
+  SELECT array_agg(ctid), CASE WHEN count(*) = ${wakesMax} THEN max(due) END INTO places, due_end
+    FROM (SELECT ctid, due FROM ${s}.actor_lanes WHERE kind = k AND due BETWEEN low AND t
+      AND (yields AND claimer = me AND due > t - ${yieldMs}) IS NOT TRUE ${someWakes}) l;
+  places := places || ARRAY(SELECT ctid FROM ${s}.actor_lanes WHERE kind = k AND due > t + ${laneWaitMsMax} ${someWakes});
+  IF places <> '{}' THEN
+    WITH ranked AS (SELECT unnest(array_agg(ctid)) AS place, generate_series(0, count(*) - 1) AS rank
+        FROM ${s}.actor_lanes WHERE ctid = ANY (places) GROUP BY id),
+      claimed AS (UPDATE ${s}.actor_lanes l SET due = t + ${claimMs} + 100 * rank, claimer = me FROM ranked WHERE l.ctid = place RETURNING l.id, rank)
+    SELECT ARRAY(SELECT encode(id, 'base64') FROM claimed WHERE rank = 0) INTO ids;
+  END IF;
+  RETURN json_build_object('ids', ids, 'fromMs', least(due_end, t - ${marginMs}), 'nextMs', CASE WHEN due_end IS NOT NULL THEN t END);
+END $$;
+
 CREATE FUNCTION ${s}.actor_sweep_1(k int, t bigint, low bigint) RETURNS json LANGUAGE plpgsql AS $$
 DECLARE old record; room int := ${keyBytesMax}; dated int;
 BEGIN
@@ -64,9 +82,13 @@ END $$;
 CREATE FUNCTION ${s}.actor_poll_1(me text, request jsonb) RETURNS json LANGUAGE plpgsql AS $$
 DECLARE t bigint := request->>'nowMs'; one record; results json[] := '{}';
 BEGIN
-  FOR one IN SELECT * FROM jsonb_to_recordset(request->'kinds') k (kind int, "wakesFromMs" bigint, "keysFromMs" bigint, yields boolean) LOOP
+  FOR one IN SELECT * FROM jsonb_to_recordset(request->'kinds')
+    k (kind int, "wakesFromMs" bigint, "lanesFromMs" bigint, "wantsJobs" boolean, "keysFromMs" bigint, yields boolean) LOOP
     results := array_append(results, json_build_object(
       'wakes', CASE WHEN one."wakesFromMs" IS NOT NULL THEN ${s}.actor_claim_1(one.kind, me, t, one."wakesFromMs", one.yields) END,
+      'lanes', CASE WHEN one."lanesFromMs" IS NOT NULL THEN ${s}.actor_claim_lanes_1(one.kind, me, t, one."lanesFromMs", one.yields) END,
+      'jobs', CASE WHEN one."wantsJobs" THEN ${s}.actor_poll_jobs_1(one.kind) END,
+      'hasGarbage', CASE WHEN one."keysFromMs" IS NULL THEN false ELSE ${s}.actor_sweep_entries_1(one.kind) END,
       'keys', CASE WHEN one."keysFromMs" IS NOT NULL THEN ${s}.actor_sweep_1(one.kind, t, one."keysFromMs") END));
     EXIT WHEN ${isLate};
   END LOOP;

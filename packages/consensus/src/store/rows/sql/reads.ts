@@ -5,14 +5,18 @@ const actor = `json_build_array(a.version, a.tag, a.revision, a.migrations, enco
 const actorBytes = 'octet_length(a.state) + octet_length(a.timers)';
 
 export const reads = `
--- Answers for the first of the wanted actors and keys, and at least for two, which one call may need.
+-- Answers for the first of the wanted items, and at least for three, which one call may need.
 CREATE FUNCTION ${s}.actor_read_1(request jsonb) RETURNS json LANGUAGE plpgsql STABLE AS $$
 DECLARE
   k int := request->>'kind'; wanted record; item json; size int; items json[] := '{}'; room int := ${4 * 2 ** 20};
   defaults_version text; defaults json;
 BEGIN
-  FOR wanted IN SELECT * FROM jsonb_to_recordset(request->'wanted') w (id bytea, key bytea) LOOP
-    IF wanted.key IS NULL THEN
+  FOR wanted IN SELECT * FROM jsonb_to_recordset(request->'wanted') w (id bytea, key bytea, spans jsonb, mail int) LOOP
+    IF wanted.spans IS NOT NULL OR wanted.mail IS NOT NULL THEN
+      item := CASE WHEN wanted.mail IS NULL THEN ${s}.actor_read_spans_1(k, wanted.id, wanted.spans)
+        ELSE ${s}.actor_read_mail_1(k, wanted.id, wanted.mail, (request->>'nowMs')::bigint) END;
+      size := pg_column_size(item);
+    ELSIF wanted.key IS NULL THEN
       SELECT ${actor}, ${actorBytes} INTO item, size FROM ${s}.actor_states a WHERE a.kind = k AND a.id = wanted.id;
     ELSE
       SELECT to_json(encode(y.answer, 'base64')), octet_length(y.answer) INTO item, size
@@ -20,7 +24,7 @@ BEGIN
     END IF;
     items := array_append(items, item);
     room := room - coalesce(size, 0);
-    EXIT WHEN (room < 0 OR ${isLate}) AND cardinality(items) >= 2;
+    EXIT WHEN (room < 0 OR ${isLate}) AND cardinality(items) >= 3;
   END LOOP;
   SELECT coalesce(sum(d.version), 0) INTO defaults_version FROM ${s}.actor_defaults d WHERE d.kind = k;
   IF defaults_version <> request->>'defaultsVersion' THEN
@@ -47,8 +51,10 @@ END $$;
 CREATE FUNCTION ${s}.actor_warm_1(k int, pages jsonb) RETURNS void LANGUAGE plpgsql STABLE ${settings} AS $$
 DECLARE wanted record;
 BEGIN
-  FOR wanted IN SELECT * FROM jsonb_to_recordset(pages) w (id bytea, key bytea, "isWake" boolean) LOOP
+  FOR wanted IN SELECT * FROM jsonb_to_recordset(pages) w (id bytea, key bytea, spans jsonb, mail int, "isWake" boolean) LOOP
     IF wanted."isWake" THEN PERFORM due FROM ${s}.actor_wakes WHERE kind = k AND id = wanted.id;
+    ELSIF wanted.spans IS NOT NULL THEN PERFORM ${s}.actor_read_spans_1(k, wanted.id, wanted.spans);
+    ELSIF wanted.mail IS NOT NULL THEN PERFORM ${s}.actor_read_mail_1(k, wanted.id, wanted.mail, 0);
     -- The concatenation reads a state that is stored apart from its row.
     ELSIF wanted.key IS NULL THEN PERFORM state || timers FROM ${s}.actor_states WHERE kind = k AND id = wanted.id;
     ELSE PERFORM expires FROM ${s}.actor_keys WHERE kind = k AND id = wanted.id AND key = wanted.key;

@@ -1,8 +1,11 @@
 /** What an instance sends. Every read and write of actors goes through one procedure, and so through the admission. */
 import { admission } from './admission.ts';
+import { backlogs } from './backlogs.ts';
+import { collections } from './collections.ts';
 import { commits } from './commits.ts';
 import { s, schemaName, settings } from './dialect.ts';
 import { founding, refuseOrphans } from './founding.ts';
+import { jobs } from './jobs.ts';
 import { kinds } from './kinds.ts';
 import { mail } from './mail.ts';
 import { polls } from './polls.ts';
@@ -12,7 +15,7 @@ import { tables } from './tables.ts';
 import { turns } from './turns.ts';
 import { writes } from './writes.ts';
 
-export type Routine = 'confirm' | 'commit' | 'load' | 'read' | 'list' | 'poll' | 'find';
+export type Routine = 'confirm' | 'commit' | 'load' | 'read' | 'list' | 'jobs' | 'measure' | 'poll' | 'find';
 
 const exchange = `
 -- Its settings also hold for the routines that it calls.
@@ -31,6 +34,8 @@ BEGIN
       result := json_build_array(result, ${s}.actor_read_1(request));
     WHEN 'read' THEN result := ${s}.actor_read_1(request);
     WHEN 'list' THEN result := ${s}.actor_list_1(request);
+    WHEN 'jobs' THEN result := ${s}.actor_read_jobs_1(request);
+    WHEN 'measure' THEN result := ${s}.actor_measure_1(caller->>'cluster', request);
     WHEN 'poll' THEN result := ${s}.actor_poll_1(me, request);
     WHEN 'find' THEN result := (SELECT to_json(k.kind) FROM ${s}.actor_kinds k
       WHERE k.cluster = caller->>'cluster' AND k.name = request->>'name' AND k.is_opened);
@@ -59,7 +64,7 @@ DO $install$ BEGIN
 PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${schemaName}'));
 IF EXISTS (SELECT FROM pg_proc WHERE proname = 'actor_exchange_1' AND pronamespace = '${s}'::regnamespace) THEN RETURN; END IF;
 IF to_regclass('${s}.actor_states') IS NOT NULL THEN ${refuseOrphans} END IF;
-${[tables, kinds, seals, founding, admission, turns, reads, mail, writes, commits, polls, exchange].join('\n')}
+${[tables, kinds, seals, founding, admission, turns, reads, collections, mail, jobs, backlogs, writes, commits, polls, exchange].join('\n')}
 END $install$;
 COMMIT;`;
 

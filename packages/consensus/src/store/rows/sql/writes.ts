@@ -2,11 +2,14 @@
 import { bytesAt, s } from './dialect.ts';
 
 const changes = `jsonb_to_recordset(request->'changes')
-    c (id bytea, base bigint, tag bigint, migrations int, timers jsonb, state jsonb, "isRemoved" boolean)`;
+    c (id bytea, base bigint, tag bigint, migrations int, timers jsonb, state jsonb, "isRemoved" boolean, "changesCollections" boolean)`;
 const keys = `jsonb_to_recordset(request->'keys') y (id bytea, key bytea, expires bigint, answer jsonb)`;
 const wakes = `jsonb_to_recordset(request->'wakes') w (id bytea, due bigint)`;
 const idsIn = (list: string) => `ARRAY(SELECT jsonb_array_elements_text(request->'${list}')::bytea)`;
 const counts = 'NOT IN (SELECT unnest(lost))';
+/** The items of a list whose changes count. */
+const counting = (list: string) => `CASE WHEN lost = '{}' THEN request->'${list}'
+      ELSE (SELECT jsonb_agg(x) FROM jsonb_array_elements(request->'${list}') x WHERE (x->>'id')::bytea ${counts}) END`;
 
 /** With `id = ANY`, a plan for a tiny table would read all rows of the kind. */
 const deleteFrom = (table: string, ids: string) => `DELETE FROM ${s}.actor_${table} WHERE ctid = ANY (ARRAY(
@@ -25,26 +28,34 @@ END $$;
 -- Returns the ids of the changes that have not counted.
 CREATE FUNCTION ${s}.actor_store_1(me text, request jsonb, bytes bytea) RETURNS json LANGUAGE plpgsql AS $$
 DECLARE k int := request->>'kind'; v bigint := request->>'version'; created bytea[]; updated bytea[]; lost bytea[] := '{}';
+  t bigint := request->>'nowMs'; receivers jsonb;
 BEGIN
+  IF request->'sent' <> '[]' THEN receivers := ${s}.actor_receivers_1(k, request->'sent'); END IF;
   IF request->'defaults' <> '[]' THEN PERFORM ${s}.actor_record_1(k, request->'defaults', bytes); END IF;
 
-  -- Only these inserts and those of defaults wait for other commits. They come first and in order, so there is no deadlock.
+  -- Only new names, defaults, these inserts and lanes wait for other commits. Each comes in order, so there is no deadlock.
   -- An actor that stays absent gets a row too, as its lock.
   WITH a AS (INSERT INTO ${s}.actor_states
     SELECT v, c.tag, v, k, c.migrations, c.id, coalesce(${bytesAt('c.timers')}, ''), coalesce(${bytesAt('c.state')}, '')
     FROM ${changes} WHERE c.base = 0 ORDER BY c.id
     ON CONFLICT (kind, id) DO NOTHING RETURNING id) SELECT ARRAY(TABLE a) INTO created;
 
-  -- No version shows that a key is new: absence recurs, and a crash can undo the sweep of a key.
+  -- No version shows that a key is new, or that a message still waits: absence recurs, and a crash can undo the sweep of a key.
   IF request->'keys' <> '[]' THEN
     lost := ARRAY(SELECT y.id FROM ${keys}
       WHERE (SELECT true FROM ${s}.actor_keys o WHERE o.kind = k AND o.id = y.id AND o.key = y.key));
+  END IF;
+  IF request->'taken' <> '[]' THEN
+    lost := lost || ARRAY(SELECT x.id FROM jsonb_to_recordset(request->'taken') x (id bytea, number bigint)
+      WHERE (SELECT true FROM ${s}.actor_messages m WHERE m.kind = k AND m.number = x.number) IS NULL);
+  END IF;
+  IF lost <> '{}' THEN
     ${deleteFrom('states', 'SELECT unnest(created) INTERSECT SELECT unnest(lost)')};
   END IF;
 
   -- A locked row counts as a conflict.
   WITH a AS (UPDATE ${s}.actor_states a SET version = v, tag = c.tag, migrations = c.migrations,
-      revision = CASE WHEN c.state IS NULL AND c.migrations = a.migrations THEN a.revision ELSE v END,
+      revision = CASE WHEN c.state IS NULL AND c."changesCollections" IS NOT TRUE AND c.migrations = a.migrations THEN a.revision ELSE v END,
       timers = coalesce(${bytesAt('c.timers')}, a.timers), state = coalesce(${bytesAt('c.state')}, a.state)
     FROM ${changes},
       LATERAL (SELECT ctid FROM ${s}.actor_states l WHERE l.kind = k AND l.id = c.id AND l.version = c.base FOR UPDATE SKIP LOCKED) l
@@ -63,6 +74,15 @@ BEGIN
     ${deleteFrom('wakes', `SELECT w.id FROM ${wakes} WHERE w.due IS NULL AND w.id ${counts}`)};
     INSERT INTO ${s}.actor_wakes SELECT w.due, k, w.id, NULL, w.due FROM ${wakes} WHERE w.due IS NOT NULL AND w.id ${counts}
       ON CONFLICT (kind, id) DO UPDATE SET due = excluded.due, since = excluded.due, claimer = NULL;
+  END IF;
+  IF request->'dropped' <> '[]' THEN PERFORM ${s}.actor_drop_collections_1(k, ${counting('dropped')}); END IF;
+  IF request->'written' <> '[]' THEN PERFORM ${s}.actor_write_entries_1(k, ${counting('written')}, bytes); END IF;
+  IF request->'jobs' <> '[]' THEN
+    INSERT INTO ${s}.actor_jobs (made, kind, stage, id, body, reply, trace) SELECT t, k, 0, j.id, ${bytesAt('j.body')}, ${bytesAt('j.reply')}, j.trace
+      FROM jsonb_to_recordset(request->'jobs') j (id bytea, body jsonb, reply jsonb, trace text) WHERE j.id ${counts};
+  END IF;
+  IF request->'taken' <> '[]' OR request->'sent' <> '[]' THEN
+    PERFORM ${s}.actor_mail_1(k, ${counting('taken')}, receivers, ${counting('sent')}, bytes, t);
   END IF;
 
   IF request->'passed' <> '[]' THEN

@@ -1,0 +1,204 @@
+/** Answers the relay and the delivery of outcomes (`../delivery/`) as a group does. What arrives together shares a statement. */
+import type { JobMoves, JobRow, JobsReading, RowHost, RowPollResult } from '@quorate/consensus/internal';
+import { withActor } from '../../carried-trace.ts';
+import { firstBatch } from '../../state/batch.ts';
+import {
+  type ActorCommand,
+  type ActorQuery,
+  type AwaitedPage,
+  actorCommandKind,
+  type MailCommand,
+  type OutboxPage,
+  type ReplyBody,
+} from '../message.ts';
+import { moverOf } from '../replicated/command-shapes.ts';
+import { outcomeOfJob } from '../replicated/message-queue.ts';
+import { firstJobs } from '../replicated/outbox.ts';
+import { textOf } from '../replicated/pages/bytes.ts';
+import type { AgreedTime } from './agreed-time.ts';
+import { firstOf, Request } from './request.ts';
+import { postOf, unpackJob, unpackReplyTo } from './row-format.ts';
+import { Steps } from './steps.ts';
+
+type Kind = typeof actorCommandKind;
+type JobCommand = Extract<ActorCommand | MailCommand, { 0: Kind['dropRelayed' | 'settleJob' | 'forgetJob'] }>;
+type JobQuery = Extract<ActorQuery, { 0: 'outbox' | 'awaited' | 'settler' | 'outboxCreatedAt' }>;
+
+export interface JobOutboxParts {
+  readonly host: RowHost;
+  readonly name: string;
+  readonly kind: number;
+  readonly time: AgreedTime;
+  /** The outcome of a job waits for this actor. */
+  readonly deliver: (id: string) => void;
+}
+
+const lookupsMax = 1_024;
+
+export function isJobCommand(command: unknown): command is JobCommand {
+  const { dropRelayed, settleJob, forgetJob } = actorCommandKind;
+  return [dropRelayed, settleJob, forgetJob].includes((command as JobCommand)?.[0]);
+}
+
+export class JobOutbox {
+  readonly #parts: JobOutboxParts;
+  readonly #steps: Steps;
+  readonly #moves = new Map<Request<void>, JobMoves>();
+  readonly #lookups = new Map<Request<[JobRow | null, JobsReading]>, number>();
+  /** These two wait until there is something to answer. The second has the number after which it looks. */
+  readonly #forWaiting = new Map<Request<OutboxPage>, null>();
+  readonly #forAwaited = new Map<Request<AwaitedPage>, number>();
+  #hasNew = false;
+  #relayed = 0;
+  /** The name of the last relay in this instance. */
+  #ownMover: string | undefined;
+
+  constructor(parts: JobOutboxParts) {
+    this.#parts = parts;
+    this.#steps = new Steps(parts.host.clock, () => this.#step());
+    parts.host.ended.addEventListener('abort', () => this.#failReads(parts.host.ended.reason));
+  }
+
+  /** Whether polls should look at the outbox. */
+  get isAwaited(): boolean {
+    return this.#forWaiting.size + this.#forAwaited.size > 0;
+  }
+
+  noteEnqueued(): void {
+    this.#hasNew = true;
+    if (this.#forWaiting.size > 0) this.#steps.within(0);
+  }
+
+  notePoll({ hasWaiting, relayed }: NonNullable<RowPollResult['jobs']>): void {
+    if ((hasWaiting && this.#forWaiting.size > 0) || relayed !== this.#relayed) this.#steps.within(0);
+  }
+
+  async query(query: JobQuery, deadlineMs: number, signal: AbortSignal | undefined): Promise<unknown> {
+    if (query[0] === 'outbox') return this.#wait(this.#forWaiting, null, deadlineMs, signal);
+    if (query[0] === 'awaited') return this.#wait(this.#forAwaited, query[1], deadlineMs, signal);
+    const [job, { createdAtMs, settler }] = await this.#wait(
+      this.#lookups,
+      query[1] ?? 0,
+      deadlineMs,
+      signal,
+    );
+    if (query[0] === 'outboxCreatedAt') return createdAtMs;
+    return job && (settler === this.#ownMover ? '' : settler);
+  }
+
+  async propose(command: JobCommand, deadlineMs: number): Promise<() => true> {
+    const number = command[1];
+    if (command[0] === actorCommandKind.settleJob)
+      await this.#settle(number, command[2], moverOf(command[3]), deadlineMs);
+    else if (command[0] === actorCommandKind.forgetJob)
+      await this.#wait(this.#moves, { forgotten: [number] }, deadlineMs);
+    else {
+      this.#ownMover = moverOf(command[2]);
+      await this.#wait(this.#moves, { relayed: number, mover: this.#ownMover }, deadlineMs);
+    }
+    return () => true;
+  }
+
+  /** There is always room for an outcome, because it takes the place of its job. */
+  async #settle(job: number, outcome: ReplyBody, settler: string, deadlineMs: number): Promise<void> {
+    const { name, deliver } = this.#parts;
+    const [row] = await this.#wait(this.#lookups, job, deadlineMs);
+    const [, id, , reply, trace] = row ?? [];
+    if (!id || !reply) return;
+    const post = postOf(outcomeOfJob(job, name, [textOf(id), ...unpackReplyTo(reply)], outcome));
+    await this.#wait(
+      this.#moves,
+      { settler, settled: [{ ...post, id, job, trace, isClaimed: true }] },
+      deadlineMs,
+    );
+    deliver(textOf(id));
+  }
+
+  #wait<Result, Input>(
+    queue: Map<Request<Result>, Input>,
+    input: Input,
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ): Promise<Result> {
+    const request: Request<Result> = new Request(
+      this.#parts.host,
+      deadlineMs,
+      () => queue.delete(request),
+      signal,
+    );
+    queue.set(request, input);
+    this.#steps.within(0);
+    return request.promise;
+  }
+
+  get #needsNumbers(): boolean {
+    return this.#hasNew && this.#forWaiting.size > 0;
+  }
+
+  async #step(): Promise<void> {
+    const taken = firstBatch(this.#moves, ([, { settled }]) => settled?.[0]?.body.length ?? 0);
+    try {
+      const firstNumbered = taken.length > 0 || this.#needsNumbers ? await this.#commit(taken) : null;
+      if (this.isAwaited || this.#lookups.size > 0) await this.#read(firstNumbered);
+    } catch (error) {
+      for (const [request] of taken) request.reject(error);
+      this.#failReads(error);
+    }
+    if (this.#moves.size + this.#lookups.size > 0 || this.#needsNumbers) this.#steps.within(0);
+  }
+
+  async #commit(taken: readonly [Request<void>, JobMoves][]): Promise<number | null> {
+    const { host, kind, time } = this.#parts;
+    const all = taken.map(([, moves]) => moves);
+    const numbers = this.#needsNumbers;
+    if (numbers) this.#hasNew = false;
+    const first = await host.rows.moveJobs(kind, {
+      ...Object.assign({}, ...all),
+      numbers,
+      nowMs: time.now().startMs,
+      relayed: Math.max(0, ...all.map(({ relayed = 0 }) => relayed)),
+      settled: all.flatMap(({ settled = [] }) => settled),
+      forgotten: all.flatMap(({ forgotten = [] }) => forgotten),
+    });
+    for (const [request] of taken) request.resolve();
+    return first;
+  }
+
+  async #read(firstNumbered: number | null): Promise<void> {
+    const { host, kind } = this.#parts;
+    const [forWaiting, forAwaited] = [[...this.#forWaiting.keys()], [...this.#forAwaited]];
+    const lookups = firstOf(this.#lookups, lookupsMax);
+    const reading = await host.rows.readJobs(kind, {
+      wantsWaiting: forWaiting.length > 0,
+      awaitedAfter: forAwaited.map(([, after]) => after),
+      wanted: lookups.map(([, number]) => number),
+    });
+    const { createdAtMs, settler, waiting } = reading;
+    this.#hasNew ||= reading.hasNew;
+    this.#relayed = reading.relayed;
+    for (const [at, job] of reading.found.entries()) lookups[at]?.[0].resolve([job, reading]);
+    for (const [at, numbers] of reading.awaited.entries())
+      if (numbers.length > 0) forAwaited[at]?.[0].resolve([createdAtMs, numbers, settler]);
+    // Whoever has numbered the first job relays it at once. The last relay would learn of it only from its next poll.
+    const mover = waiting[0]?.[0] === firstNumbered ? '' : reading.mover;
+    if (waiting.length > 0) for (const request of forWaiting) request.resolve(pageOf(reading, mover));
+  }
+
+  #failReads(error: unknown): void {
+    for (const queue of [this.#lookups, this.#forWaiting, this.#forAwaited])
+      for (const request of queue.keys()) request.reject(error);
+  }
+}
+
+function pageOf({ createdAtMs, waiting }: JobsReading, mover: string): OutboxPage {
+  const jobs = firstJobs(waiting.map(([number, , body]) => [number, unpackJob(body as string)]));
+  const rows = waiting.slice(0, jobs.length);
+  const awaited = rows.flatMap(([number, , , reply]) => (reply === null ? [] : [number]));
+  return [
+    createdAtMs,
+    jobs,
+    awaited,
+    mover,
+    rows.map(([, id, , , trace]) => trace && withActor(trace, textOf(id ?? ''))),
+  ];
+}
