@@ -20,6 +20,7 @@ export const builtInServices: readonly ServiceDefinition[] = [
   {
     name: servicesGroupName,
     stateMachine: new URL('./machine.js', import.meta.url).href,
+    rowMover: new URL('./actors/rows/move/mover.js', import.meta.url).href,
     callerVersions: { initial: firstVersion, atLevel3: versionAtLevel3 },
     resource: {
       name: '@services',

@@ -1,12 +1,13 @@
 /** `quorate backup` and `quorate restore`. */
 
 import { resolve } from 'node:path';
-import type { BackupSummary } from '@quorate/consensus';
+import type { BackupProgress, BackupSummary, RestoreProgress, RestoreSummary } from '@quorate/consensus';
 import type { Command } from 'commander';
 import { fileError } from '../config/text-file.ts';
 import { endingSignal } from '../ending-signal.ts';
 import { bytesText, counted, field } from '../layout.ts';
 import { print } from '../output.ts';
+import { ProgressLine } from '../progress.ts';
 import { type ClientFlags, clientCommand, withCluster } from './client-command.ts';
 import { type StoredFlags, storedCommand, targetOf } from './stored-target.ts';
 
@@ -27,10 +28,15 @@ it on several machines, pass it to "quorate split". If an algorithm is a key of
 "protocols", add --config with the file that has that key.
 
 With --config in place of the directory, the backup is restored into the empty
-directory or prefix that the file names in storage.
+directory or prefix that the file names in storage. If that has "actors":
+"rows", the actors without a version become rows.
 
 Example:
   quorate restore ./backups/friday ./restored`;
+
+/** Less is copied in a moment. */
+const shownBytesMin = 8 * 2 ** 20;
+const mebibytes = (bytes: number): number => Math.floor(bytes / 2 ** 20);
 
 export function addBackup(program: Command): void {
   clientCommand(program, 'backup')
@@ -39,15 +45,20 @@ export function addBackup(program: Command): void {
     .option('--close', 'on a store: first end all writes permanently')
     .addHelpText('after', backupHelp)
     .action(async (folder: string, flags: ClientFlags & { readonly close?: boolean }) => {
-      const close = flags.close === true ? { close: true } : {};
+      using progress = new ProgressLine();
+      const onProgress = ({ attempt, bytes }: BackupProgress): void => {
+        if (bytes >= shownBytesMin) progress.show(`Pass ${attempt}, MiB processed`, mebibytes(bytes));
+      };
+      const options = { onProgress, ...(flags.close === true && { close: true }) };
       const summary = await withCluster(
         flags,
-        (cluster, limits) => cluster.backup(folder, { ...limits, ...close }),
+        (cluster, limits) => cluster.backup(folder, { ...limits, ...options }),
         async ({ store, ...modules }, limits) => {
           const { Cluster } = await import('@quorate/consensus');
-          return Cluster.backup(folder, { ...store, ...modules, ...limits, ...close });
+          return Cluster.backup(folder, { ...store, ...modules, ...limits, ...options });
         },
       );
+      progress.clear();
       print(flags, summary, [...field('Backup', resolve(folder)), ...summaryLines(summary)]);
     });
 }
@@ -62,12 +73,24 @@ export function addRestore(program: Command): void {
       const target = await restoreTargetOf(directory, flags);
       const { Cluster } = await import('@quorate/consensus');
       const { placeOf } = await import('@quorate/consensus/internal');
-      const summary = await Cluster.restore(backup, { ...target, signal: endingSignal() });
+      // The services convert actors into rows.
+      if ('postgres' in target) await import('@quorate/services');
+      using progress = new ProgressLine();
+      const onProgress = ({ bytes, totalBytes }: RestoreProgress): void => {
+        if (totalBytes >= shownBytesMin)
+          progress.show('MiB restored', mebibytes(bytes), mebibytes(totalBytes));
+      };
+      const summary = await Cluster.restore(backup, { ...target, onProgress, signal: endingSignal() });
+      progress.clear();
       const place =
         'directory' in target
           ? resolve(target.directory)
           : `${placeOf(target).prefix} in ${placeOf(target).name}`;
-      print(flags, summary, [...field('Restored', place), ...summaryLines(summary.backup)]);
+      print(flags, summary, [
+        ...field('Restored', place),
+        ...summaryLines(summary.backup),
+        ...homeLines(summary),
+      ]);
     });
 }
 
@@ -84,6 +107,15 @@ async function restoreTargetOf(directory: string | undefined, flags: StoredFlags
   const { modulesOf } = await import('../config/cluster-options.ts');
   const { protocols } = modulesOf(flags.config);
   return { ...target, ...(protocols && { protocols }) };
+}
+
+function homeLines({ inRows, inLog = [] }: RestoreSummary): string[] {
+  if (inRows === undefined) return [];
+  const kept = `${inLog.join(', ')}: only actors without a version can become rows`;
+  return [
+    ...field('In rows', inRows.join(', ') || 'no actors'),
+    ...(inLog.length === 0 ? [] : field('In log', kept)),
+  ];
 }
 
 function summaryLines({ timeMs, members, missingNodes, groups, files, bytes }: BackupSummary): string[] {

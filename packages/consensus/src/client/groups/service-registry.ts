@@ -12,6 +12,8 @@ export interface ServiceDefinition {
   readonly name: string;
   /** The URL of the module. */
   readonly stateMachine?: string;
+  /** The URL of the module by which backups and restores convert actors in rows. */
+  readonly rowMover?: string;
   readonly callerVersions?: CallerVersions;
   readonly actor?: MemberActor;
   /** What the rights of named clients call it. */

@@ -154,6 +154,8 @@ export interface Store {
   showPresence(key: string, value: Uint8Array): Promise<void>;
   /** For a store without history that is opened to `read`: every later read is as of the returned revision. */
   freeze?(): Promise<number>;
+  /** For the rows of a backup or a restore on PostgreSQL, while no other request is in flight. @returns the first value */
+  select?(statement: string, values: unknown[]): Promise<string | null>;
   /** Measures the current member, if the store can. @param key any key that may be read */
   space?(key: string, oldRevision: number): Promise<Space>;
   /** etcd reports the space that a compaction has freed only after further writes. This makes one that takes no space. */

@@ -53,6 +53,8 @@ export interface Identity {
   /** See `ReplicatedState.countFrom`; 0 unless the data was restored. */
   readonly countFrom: number;
   readonly state: 'restoring' | 'open' | 'closed';
+  /** While it is `restoring`: the ids of earlier restores that were not finished, and may have left rows of actors. */
+  readonly abandoned?: readonly string[] | undefined;
 }
 
 /** The value of `gate`. Every request of a group compares its revision. */
@@ -188,6 +190,7 @@ const identitySchema = fields<Identity>({
   etcdCluster: text(64),
   countFrom: integer(),
   state: oneOf('restoring', 'open', 'closed'),
+  abandoned: optional(list(text(64), Number.MAX_SAFE_INTEGER)),
 });
 const gateSchema = fields<Gate>({
   firstVersion: integer(),

@@ -14,6 +14,7 @@ import {
   type Identity,
   logStart,
   restoredClaim,
+  rowsFormat,
 } from '../format/values.ts';
 import { writeChunks } from '../log/chunks.ts';
 import { retrying } from './retrying.ts';
@@ -29,6 +30,10 @@ export interface FillParts extends Pick<Identity, 'id' | 'countFrom'> {
   readonly store: Pick<Store, 'transact'>;
   readonly prefix: string;
   readonly clock: Clock;
+  /** Given if the prefix keeps its actors in rows. It writes them for as long as `id` has this revision. */
+  fillRows?(idRevision: number): Promise<{ confirm(): Promise<void> }>;
+  /** Deletes the rows of an unfinished restore. */
+  readonly discardRows?: ((cluster: string) => Promise<void>) | undefined;
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA if the prefix is in use; ERR_CONFLICT if another restore takes it over */
@@ -40,9 +45,10 @@ export async function fillPrefix(parts: FillParts, groups: readonly RestoredStat
     // The guard also fails if an earlier attempt of the last write has succeeded, so the value decides.
     const stored = found.get(id.key);
     if (stored !== undefined && decodeIdentity(stored).id === identity.id) return;
-    const line = `nothing was restored: another restore has taken over the prefix ${prefix}, or it was removed`;
-    throw new CodedError('ERR_CONFLICT', line, { prefix });
+    throw takenOver(prefix);
   };
+  for (const cluster of identity.abandoned ?? []) await parts.discardRows?.(cluster);
+  const rows = await parts.fillRows?.(id.revision);
   for (const { number, foundingVersion, snapshot } of groups) {
     const keys = keysOf(prefix, number);
     const info = snapshot && (await writeChunks(keys, restoredClaim, snapshot(), write));
@@ -51,12 +57,19 @@ export async function fillPrefix(parts: FillParts, groups: readonly RestoredStat
       ...(info ? [{ put: keys.snapshot, value: encodeJson([{ ...info, place: logStart }]) }] : []),
     );
   }
-  await write({ put: id.key, value: encodeJson({ ...identity, state: 'open' }) });
+  // From here on, a fail-over that loses rows also loses the writes above, which the store notices.
+  await rows?.confirm();
+  await write({ put: id.key, value: encodeJson({ ...identity, state: 'open', abandoned: undefined }) });
+}
+
+export function takenOver(prefix: string): CodedError {
+  const line = `nothing was restored: another restore has taken over the prefix ${prefix}, or it was removed`;
+  return new CodedError('ERR_CONFLICT', line, { prefix });
 }
 
 /** Also removes what an unfinished restore has left. */
 async function claim(
-  { store, prefix, clock, id, countFrom }: FillParts,
+  { store, prefix, clock, id, countFrom, fillRows }: FillParts,
   keys: Keys,
 ): Promise<{ readonly id: Guard; readonly identity: Identity }> {
   for (;;) {
@@ -73,7 +86,10 @@ async function claim(
         const line = `the store already has data under ${keys.root}; a restore needs a prefix that is empty. An instance that starts creates data, so restore under another prefix before you start one`;
         throw new CodedError('ERR_FOREIGN_DATA', line, { prefix });
       }
-      const value = encodeJson({ format: engineFormat, id, etcdCluster, countFrom, state: 'restoring' });
+      const format = fillRows === undefined ? engineFormat : rowsFormat;
+      const abandoned =
+        before?.format === rowsFormat ? [...(before.abandoned ?? []), before.id] : before?.abandoned;
+      const value = encodeJson({ format, id, etcdCluster, countFrom, state: 'restoring', abandoned });
       const others = [
         { remove: keys.root, until: keys.id },
         { remove: `${keys.id}\0`, until: endOf(keys.root) },

@@ -34,6 +34,8 @@ export interface ReplayParts {
   readonly prefix: string;
   readonly revision: number;
   readonly clock: Clock;
+  /** Adds groups for the actors in rows to the catalog of group 0. They are not replayed. */
+  readonly rows?: { plan(first: ReplicatedState, prefix: Prefix): Promise<void> } | undefined;
   /** Gives the scratch files for one more group. Default: each state is in memory. */
   newScratch?(): Scratch | undefined;
   /** @param key of a named group's state machine; undefined for that of group 0. @returns undefined if there is none */
@@ -66,19 +68,32 @@ export async function* replayGroups(parts: ReplayParts): AsyncGenerator<Replayed
     const scratch = parts.newScratch?.();
     if (scratch !== undefined) state.settle({ scratch });
     await replay(store, keys, prefix, state, scratch);
-    if (entry === undefined) entries.push(...state.catalog.entries());
-    yield {
-      number: entry?.number ?? 0,
-      name: entry?.name,
-      isPlaced: entry?.placement !== undefined,
-      index: state.appliedIndex,
-      position: state.position,
-      epoch: state.epoch,
-      foundingVersion: firstVersion,
-      snapshot: state.trials.take({ clock, isForBackup: true }),
-    };
+    if (entry === undefined) {
+      entries.push(...state.catalog.entries());
+      await parts.rows?.plan(state, prefix);
+    }
+    yield replayedGroupOf(state, entry, firstVersion, clock);
     scratch?.close();
   }
+}
+
+/** @param entry undefined for group 0 */
+export function replayedGroupOf(
+  state: ReplicatedState,
+  entry: CatalogEntry | undefined,
+  foundingVersion: number,
+  clock: Clock,
+): ReplayedGroup {
+  return {
+    number: entry?.number ?? 0,
+    name: entry?.name,
+    isPlaced: entry?.placement !== undefined,
+    index: state.appliedIndex,
+    position: state.position,
+    epoch: state.epoch,
+    foundingVersion,
+    snapshot: state.trials.take({ clock, isForBackup: true }),
+  };
 }
 
 async function replay(

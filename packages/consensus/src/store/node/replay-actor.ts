@@ -7,14 +7,15 @@ import { platformOf } from '../../platform/platform.ts';
 import { placeOf } from '../../platform/stores/store-options.ts';
 import { NodeBudgets } from '../../replication/replica/node-budgets.ts';
 import { freeze } from '../move/frozen-store.ts';
-import { replayGroups } from '../move/replay-groups.ts';
+import { type ReplayedGroup, replayGroups } from '../move/replay-groups.ts';
 import type { ReplayAnswer, ReplayArgument } from '../move/replay-messages.ts';
 import { GroupScratch, scratchDiskOf } from './scratch.ts';
 
 export default defineActor<null, ReplayAnswer>((context): Behavior<null, ReplayAnswer> => {
   const platform = platformOf(context.clock);
   platform.outliveAppErrors(silentLog);
-  const { storage, prefix, revision, stateMachine, stateMachines } = context.argument as ReplayArgument;
+  const { storage, prefix, revision, stateMachine, stateMachines, rowMover } =
+    context.argument as ReplayArgument;
   const { clock } = context;
   const disk = scratchDiskOf({
     clock,
@@ -24,7 +25,17 @@ export default defineActor<null, ReplayAnswer>((context): Behavior<null, ReplayA
   });
   async function* answers(): AsyncGenerator<ReplayAnswer, null> {
     const store = await platform.openStore(storage, { access: 'read' });
+    const rows =
+      rowMover === undefined
+        ? undefined
+        : await (await import('../rows/move/row-backup.ts')).RowBackup.open({
+            store,
+            storage,
+            clock,
+            rowMover,
+          });
     const groups = replayGroups({
+      rows,
       store,
       prefix,
       revision: (await freeze(store, clock)) ?? revision,
@@ -35,10 +46,9 @@ export default defineActor<null, ReplayAnswer>((context): Behavior<null, ReplayA
         return module === undefined ? undefined : loadMachine(module, {}, platform);
       },
     });
-    for await (const { snapshot, epoch, ...group } of groups) {
-      yield { group, epoch: encodeNextEpoch(epoch) };
-      for await (const [, bytes, isLast] of partsOfSnapshot(snapshot)) yield { bytes, isLast };
-    }
+    for await (const group of groups) yield* answersFor(group);
+    for await (const step of rows?.groups() ?? [])
+      yield* typeof step === 'number' ? [{ readBytes: step }] : answersFor(step);
     return null;
   }
   const remaining = answers();
@@ -53,3 +63,8 @@ export default defineActor<null, ReplayAnswer>((context): Behavior<null, ReplayA
       ),
   };
 });
+
+async function* answersFor({ snapshot, epoch, ...group }: ReplayedGroup): AsyncGenerator<ReplayAnswer> {
+  yield { group, epoch: encodeNextEpoch(epoch) };
+  for await (const [, bytes, isLast] of partsOfSnapshot(snapshot)) yield { bytes, isLast };
+}

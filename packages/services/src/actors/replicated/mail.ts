@@ -146,6 +146,16 @@ export class Mail {
     return true;
   }
 
+  /** The messages of that group up to this number have reached the inbox, even if its outbox still has them. */
+  lastAcceptedFrom(sender: Mail): number {
+    return this.#lastByOrigin.get(sender.#origin) ?? 0;
+  }
+
+  /** Whether a reply to this outgoing call would be its second. */
+  hasAnswered(request: number): boolean {
+    return this.#answeredRequests.has(request);
+  }
+
   #admitReply({ from, request }: Message): boolean {
     if (!this.outboxes.get(from)?.has(request)) return !this.#answeredRequests.delete(request);
     this.#answeredRequests.add(request);

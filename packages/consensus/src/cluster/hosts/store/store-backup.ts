@@ -7,6 +7,7 @@ import { decodeNextEpoch } from '../../../format/epoch.ts';
 import { engines } from '../../../format/on-etcd.ts';
 import { type Platform, platformOf } from '../../../platform/platform.ts';
 import { checkStoreOptions, placeOf } from '../../../platform/stores/store-options.ts';
+import { rowsFormat } from '../../../store/format/values.ts';
 import type { ReplayedGroup } from '../../../store/move/replay-groups.ts';
 import type { ReplayAnswer, ReplayArgument } from '../../../store/move/replay-messages.ts';
 import { withRegistered } from '../../app/app-modules.ts';
@@ -20,7 +21,7 @@ import {
 import { checkFlag, checkModule, checkModules } from '../../options/options.ts';
 import { StoreCopy } from './store-copy.ts';
 
-export interface StoreSource extends Omit<ReplayArgument, 'prefix' | 'revision'> {
+export interface StoreSource extends Omit<ReplayArgument, 'prefix' | 'revision' | 'rowMover'> {
   readonly platform: Platform;
   /** Given if a running instance makes the backup. */
   readonly instance?: { readonly clusterId: string; readonly stopped: AbortSignal };
@@ -63,17 +64,17 @@ export async function backUpStore(
     clusterId: instance?.clusterId,
     clock: platform.clock,
     fileSystem: platform.fileSystem,
-    replay: (revision) =>
-      replayInThread(
+    async *replay(revision, identity) {
+      const rows =
+        identity.format === rowsFormat ? await import('../../../store/rows/move/before-copy.ts') : undefined;
+      const rowMover = await rows?.beforeCopy({ ...source, store, folder: path }, identity);
+      const stateMachines = withRegistered(source.stateMachines, platform.services);
+      yield* replayInThread(
         platform,
-        {
-          ...argument,
-          stateMachines: withRegistered(source.stateMachines, platform.services),
-          prefix,
-          revision,
-        },
+        { ...argument, stateMachines, prefix, revision, rowMover },
         ending.signal,
-      ),
+      );
+    },
     tell,
   });
   const giveUp = (code: CodedError['code'], why: string, cause?: unknown): void => {
@@ -116,7 +117,7 @@ async function* replayInThread(
   platform: Platform,
   argument: ReplayArgument,
   signal: AbortSignal,
-): AsyncGenerator<ReplayedGroup> {
+): AsyncGenerator<ReplayedGroup | number> {
   // A failure of the replay reaches the caller as an error, and needs no warning.
   const options = { nodes: ['replay'], log: silentLog, [platformKey]: platform };
   const system = await ActorSystem.start(options);
@@ -133,8 +134,9 @@ async function* replayInThread(
       }
     }
     for (let answer = await next(); answer !== null; answer = await next()) {
-      invariant('group' in answer, 'each snapshot is read to its end');
-      yield { ...answer.group, epoch: decodeNextEpoch(answer.epoch, 'epoch'), snapshot: snapshot() };
+      invariant(!('bytes' in answer), 'each snapshot is read to its end');
+      if ('readBytes' in answer) yield answer.readBytes;
+      else yield { ...answer.group, epoch: decodeNextEpoch(answer.epoch, 'epoch'), snapshot: snapshot() };
     }
   } finally {
     // The thread has nothing to save, and may be in the middle of a long replay.

@@ -3,8 +3,7 @@ import { type Clock, CodedError, hasCode, invariant } from '@quorate/core';
 import type { FileSystem } from '@quorate/storage';
 import { keysOf } from '../../../platform/stores/keys.ts';
 import type { Guard, Store } from '../../../platform/stores/store.ts';
-import { notOnRows } from '../../../store/format/actor-rows.ts';
-import { decodeIdentity, encodeJson, type Identity, rowsFormat } from '../../../store/format/values.ts';
+import { decodeIdentity, encodeJson, type Identity } from '../../../store/format/values.ts';
 import type { ReplayedGroup } from '../../../store/move/replay-groups.ts';
 import { retrying } from '../../../store/move/retrying.ts';
 import { BackupFolder } from '../../maintenance/backup/backup-folder.ts';
@@ -23,8 +22,8 @@ export interface StoreCopyParts {
   readonly clusterId: string | undefined;
   readonly clock: Clock;
   readonly fileSystem: FileSystem;
-  /** Runs `replayGroups`. */
-  readonly replay: (revision: number) => AsyncIterable<ReplayedGroup>;
+  /** Runs `replayGroups`. A number says how many more bytes it has read for the next group. */
+  readonly replay: (revision: number, identity: Identity) => AsyncIterable<ReplayedGroup | number>;
   readonly tell: (progress: BackupProgress) => void;
 }
 
@@ -89,17 +88,24 @@ export class StoreCopy {
     tell({ phase: 'cut', attempt, bytes });
     const { revision, identity } = await this.#cut();
     const timeMs = Math.floor(clock.wallMs());
+    const advance = (more: number): void => {
+      bytes += more;
+      tell({ phase: 'groups', attempt, bytes });
+    };
     async function* counted(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
       for await (const chunk of chunks) {
-        bytes += chunk.byteLength;
-        tell({ phase: 'groups', attempt, bytes });
+        advance(chunk.byteLength);
         yield chunk;
       }
     }
     await folder.beginCopy();
     const groups: BackupGroup[] = [];
-    for await (const { snapshot, ...group } of replay(revision))
-      groups.push({ ...group, ...(await folder.add(counted(snapshot))) });
+    for await (const step of replay(revision, identity))
+      if (typeof step === 'number') advance(step);
+      else {
+        const { snapshot, ...group } = step;
+        groups.push({ ...group, ...(await folder.add(counted(snapshot))) });
+      }
     invariant(groups[0] !== undefined, 'a backup has group 0');
     const { members } = groups[0].epoch;
     return { clusterId: identity.id, timeMs, members, missingNodes: [], groups, files: [], memories: [] };
@@ -128,7 +134,6 @@ export class StoreCopy {
     if (stored === undefined)
       throw new CodedError('ERR_NOT_FOUND', `the store has no data under ${root}`, { prefix });
     const identity = decodeIdentity(stored);
-    if (identity.format === rowsFormat) throw notOnRows('a backup, other than by the tools of PostgreSQL,');
     this.#clusterId ??= identity.id;
     if (identity.state !== 'restoring' && identity.id === this.#clusterId)
       return { revision, identity, id: { key, revision: stored.revision } };

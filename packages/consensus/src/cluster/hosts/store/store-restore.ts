@@ -5,10 +5,10 @@ import type { FileSystem } from '@quorate/storage';
 import { timeoutMsOf } from '../../../client/waiting-call.ts';
 import { requireKnownLevel } from '../../../format/level.ts';
 import { engines, notOnEtcd } from '../../../format/on-etcd.ts';
-import { platformOf } from '../../../platform/platform.ts';
+import { type Platform, platformOf } from '../../../platform/platform.ts';
+import type { CheckedPostgresOptions } from '../../../platform/stores/postgres-options.ts';
 import type { Store } from '../../../platform/stores/store.ts';
-import { checkStoreOptions, hasRows, placeOf } from '../../../platform/stores/store-options.ts';
-import { notOnRows } from '../../../store/format/actor-rows.ts';
+import { checkStoreOptions, placeOf } from '../../../platform/stores/store-options.ts';
 import { fillPrefix } from '../../../store/move/fill-prefix.ts';
 import { type Content, checkedChunks, pathOf, verifyContent } from '../../app/content.ts';
 import { countFromOf } from '../../maintenance/backup/count-from.ts';
@@ -21,12 +21,14 @@ import {
 import { type RestoreSummary, requireWanted } from '../../maintenance/backup/restore.ts';
 
 export interface StoreRestoreParts {
-  readonly store: Pick<Store, 'transact'>;
+  readonly store: Pick<Store, 'transact' | 'select'>;
   readonly prefix: string;
   readonly clock: Clock;
   readonly fileSystem: FileSystem;
   /** Of the new cluster. */
   readonly clusterId: string;
+  /** Given on PostgreSQL, which may have actors in rows. */
+  readonly database?: { readonly postgres: CheckedPostgresOptions; readonly platform: Platform } | undefined;
 }
 
 /** See `Cluster.restore`. */
@@ -34,23 +36,28 @@ export async function restorePrefix(folder: string, options: StoreRestoreOptions
   const source = checkPath('folder', folder);
   timeoutMsOf(options, [...engines, 'countFrom', 'signal', 'onProgress']);
   const storage = checkStoreOptions(options);
-  if (hasRows(storage)) throw notOnRows('a restore, other than by the tools of PostgreSQL,');
-  const { clock, fileSystem, openStore, randomUuid } = platformOf(options);
+  const platform = platformOf(options);
+  const { clock, fileSystem, openStore, randomUuid } = platform;
   const store = await openStore(storage, { access: 'create' });
   const transact: Store['transact'] = (guards, operations) => {
     requireWanted(options.signal);
     return store.transact(guards, operations);
   };
-  const parts = { store: { transact }, prefix: placeOf(storage).prefix, clock, fileSystem };
+  const select: Store['select'] = async (statement, values) => {
+    requireWanted(options.signal);
+    return store.select?.(statement, values) ?? null;
+  };
+  const database = 'postgres' in storage ? { ...storage, platform } : undefined;
+  const parts = { store: { transact, select }, database, prefix: placeOf(storage).prefix, clock, fileSystem };
   return restoreToStore({ ...parts, clusterId: randomUuid() }, source, options).finally(() => store.close());
 }
 
 export async function restoreToStore(
   parts: StoreRestoreParts,
   folder: string,
-  options: Pick<StoreRestoreOptions, 'countFrom' | 'onProgress'>,
+  options: Pick<StoreRestoreOptions, 'countFrom' | 'onProgress' | 'signal'>,
 ): Promise<RestoreSummary> {
-  const { fileSystem, clock, clusterId } = parts;
+  const { fileSystem, clock, clusterId, database } = parts;
   const tell = checkProgressListener(options.onProgress);
   const manifest = await readManifest(fileSystem, folder);
   requireFitForStore(manifest);
@@ -62,19 +69,33 @@ export async function restoreToStore(
     0,
   );
   let bytes = 0;
-  async function* read(content: Content): AsyncGenerator<Uint8Array> {
+  const advance = (more: number): void => {
+    bytes += more;
+    tell({ bytes, totalBytes });
+  };
+  async function* read(content: Content, onRead?: typeof advance): AsyncGenerator<Uint8Array> {
     for await (const chunk of checkedChunks(fileSystem, pathOf(folder, content), content)) {
+      requireWanted(options.signal);
       yield chunk;
-      bytes += chunk.byteLength;
-      tell({ bytes, totalBytes });
+      onRead?.(chunk.byteLength);
     }
   }
   const groups = manifest.groups.map((saved) => ({
     ...saved,
-    snapshot: saved.index > 0 ? () => read(saved) : undefined,
+    snapshot: saved.index > 0 ? () => read(saved, advance) : undefined,
+    peek: saved.index > 0 ? () => read(saved) : undefined,
   }));
-  await fillPrefix({ ...parts, id: clusterId, countFrom }, groups);
-  return { clusterId, countFrom, backup: summaryOf(manifest) };
+  const discardRows =
+    database &&
+    (async (cluster: string) => {
+      const { discardRows } = await import('../../../store/rows/move/row-filler.ts');
+      await discardRows({ ...parts, schema: database.postgres.schema }, cluster);
+    });
+  const filling = { ...parts, id: clusterId, countFrom, discardRows };
+  const summary = { clusterId, countFrom, backup: summaryOf(manifest) };
+  if (database?.postgres.actors !== 'rows') return fillPrefix(filling, groups).then(() => summary);
+  const { restoreAsRows } = await import('../../../store/rows/move/row-restore.ts');
+  return { ...summary, ...(await restoreAsRows({ ...filling, ...database, advance }, groups)) };
 }
 
 /** @throws CodedError ERR_OPTION_INVALID, ERR_FOREIGN_DATA */

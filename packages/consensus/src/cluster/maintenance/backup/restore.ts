@@ -49,6 +49,10 @@ export interface RestoreSummary {
   /** Positions, session ids, and the revisions, leases and tokens of the services are above this from now on. */
   readonly countFrom: number;
   readonly backup: BackupSummary;
+  /** Only with `postgres.actors: 'rows'`: the names of the actors that are now kept in rows. */
+  readonly inRows?: readonly string[];
+  /** Likewise: the app's named groups that stay in the log, which include all actors with a `version`. */
+  readonly inLog?: readonly string[];
 }
 
 type Read = (content: Content) => AsyncIterable<Uint8Array>;

@@ -80,14 +80,28 @@ export class Database {
       }
       return await this.#send(connection, exchange);
     } catch (cause) {
-      const error = failureOf(this.endpoint, cause);
-      this.#writer = this.#parts.nonce();
-      if (!hasCode(error, 'ERR_DISK_FULL')) this.#connection.disconnect();
-      // The snapshot has ended with its transaction, so a backup has to start over.
-      if (this.#snapshot === 'held')
-        this.#end ??= new CodedError('ERR_COMPACTED', error.message, error.details);
-      throw this.#end ?? error;
+      throw this.#failed(cause);
     }
+  }
+
+  /** See `Store.select`. @throws CodedError the errors of `Store` */
+  async select(statement: string, values: unknown[]): Promise<string | null> {
+    try {
+      if (this.#end !== undefined) throw this.#end;
+      return (await this.#connect().send(statement, values))[0] ?? null;
+    } catch (cause) {
+      throw this.#failed(cause);
+    }
+  }
+
+  #failed(cause: unknown): CodedError {
+    const error = failureOf(this.endpoint, cause);
+    this.#writer = this.#parts.nonce();
+    if (!hasCode(error, 'ERR_DISK_FULL')) this.#connection.disconnect();
+    // The snapshot has ended with its transaction, so a backup has to start over.
+    if (this.#snapshot === 'held')
+      this.#end ??= new CodedError('ERR_COMPACTED', error.message, error.details);
+    return this.#end ?? error;
   }
 
   /** See `Store.fetch`. It follows an exchange, and precedes the next. @throws CodedError the errors of `Store` */

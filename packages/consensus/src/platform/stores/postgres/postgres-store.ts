@@ -146,6 +146,10 @@ export class PostgresStore implements Store {
     return (await this.transact([], [])).revision;
   }
 
+  select(statement: string, values: unknown[]): Promise<string | null> {
+    return this.#database.select(statement, values);
+  }
+
   /** The watches cannot be stuck unless the exchange is, which has its own deadline. */
   moveOn(): void {
     this.#endWatches(postgresError(this.endpoint, 'ERR_NO_QUORUM', 'the watch was restarted'));

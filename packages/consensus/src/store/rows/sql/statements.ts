@@ -1,6 +1,7 @@
 /** What an instance sends. Every read and write of actors goes through one procedure, and so through the admission. */
 import { admission } from './admission.ts';
 import { backlogs } from './backlogs.ts';
+import { backups, fenceOf } from './backups.ts';
 import { collections } from './collections.ts';
 import { commits } from './commits.ts';
 import { s, schemaName, settings } from './dialect.ts';
@@ -10,6 +11,7 @@ import { kinds } from './kinds.ts';
 import { mail } from './mail.ts';
 import { polls } from './polls.ts';
 import { reads } from './reads.ts';
+import { restores } from './restores.ts';
 import { seals } from './seals.ts';
 import { tables } from './tables.ts';
 import { turns } from './turns.ts';
@@ -23,7 +25,7 @@ CREATE FUNCTION ${s}.actor_serve_1(routine text, caller jsonb, request jsonb, by
 DECLARE h int := caller->>'home'; me text := caller->>'writer'; result json;
 BEGIN
   -- A closing backup takes this lock after it has changed the pass, and so waits for the commits that were admitted.
-  IF routine = 'commit' THEN PERFORM pg_advisory_xact_lock_shared('${s}.actor_commits'::regclass::int, h); END IF;
+  IF routine = 'commit' THEN PERFORM pg_advisory_xact_lock_shared(${fenceOf('h')}); END IF;
   PERFORM ${s}.actor_admit_1(caller);
   CASE routine
     WHEN 'confirm' THEN PERFORM ${s}.actor_confirm_1(h, me);
@@ -65,6 +67,8 @@ PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${schemaName}'));
 IF EXISTS (SELECT FROM pg_proc WHERE proname = 'actor_exchange_1' AND pronamespace = '${s}'::regnamespace) THEN RETURN; END IF;
 IF to_regclass('${s}.actor_states') IS NOT NULL THEN ${refuseOrphans} END IF;
 ${[tables, kinds, seals, founding, admission, turns, reads, collections, mail, jobs, backlogs, writes, commits, polls, exchange].join('\n')}
+${backups}
+${restores}
 END $install$;
 COMMIT;`;
 

@@ -49,6 +49,16 @@ export class IdempotencyKeys {
     return { fingerprint, result: ownCopyOf(result) };
   }
 
+  /** Every key in its stored form. One without a deadline has its lifetime as a negative expiry. */
+  *all(): Generator<{ id: Bytes; key: Bytes; expires: number; answer: Bytes }> {
+    const keyOf = (name: Bytes, expires: number) => {
+      const [id, key] = name.split(beyond) as [Bytes, Bytes];
+      return { id, key, expires, answer: this.#tree.get(area.keyAnswer + name) as Bytes };
+    };
+    for (const [place] of this.#rowsIn(area.keyExpiry)) yield keyOf(place.slice(1 + 8), fromU64(place, 1));
+    for (const [place, ttl] of this.#rowsIn(area.undatedKey)) yield keyOf(place.slice(1), -fromU64(ttl, 0));
+  }
+
   /** @param nowMs undefined while the clocks disagree, because one that is behind would shorten the life of the keys */
   add(id: string, added: readonly AddedKey[], nowMs: number | undefined): void {
     // Wakes alone could fall behind the calls of a busy group.
