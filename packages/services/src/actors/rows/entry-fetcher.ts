@@ -35,6 +35,7 @@ export class EntryFetcher {
   readonly #untilMs: number;
   #misses: Misses;
   #trips = 0;
+  #wasAsked = false;
   #isRoundOver = false;
 
   constructor(parts: FetcherParts, loaded: RowCollections, misses: Misses = { spans: [], discardedRuns: 0 }) {
@@ -48,12 +49,16 @@ export class EntryFetcher {
   endRound(): Misses | undefined {
     this.#isRoundOver = true;
     if (this.discarded !== undefined) return this.#misses;
+    const { discardedRuns } = this.#misses;
+    // The round may have ended before its run, which must not be discarded again and again.
+    if (!this.#wasAsked && discardedRuns > 0) return { spans: [], discardedRuns };
     // An actor that needs many trips would only lose rounds.
     return this.#trips > discardedRunsMax ? { spans: [], discardedRuns: discardedRunsMax } : undefined;
   }
 
   /** See `ProposerState.fetchFor`. */
   answer(question: Question, answer: Answer): unknown {
+    this.#wasAsked = true;
     const [result, missing] = this.#attempt(question, answer);
     if (missing.length === 0) return result;
     const { spans, discardedRuns } = this.#misses;

@@ -1,5 +1,6 @@
 /** Answers the relay and the delivery of outcomes (`../delivery/`) as a group does. What arrives together shares a statement. */
 import type { JobMoves, JobRow, JobsReading, RowHost, RowPollResult } from '@quorate/consensus/internal';
+import { onAbort } from '@quorate/core';
 import { withActor } from '../../carried-trace.ts';
 import { firstBatch } from '../../state/batch.ts';
 import {
@@ -56,7 +57,7 @@ export class JobOutbox {
   constructor(parts: JobOutboxParts) {
     this.#parts = parts;
     this.#steps = new Steps(parts.host.clock, () => this.#step());
-    parts.host.ended.addEventListener('abort', () => this.#failReads(parts.host.ended.reason));
+    onAbort(parts.host.ended, () => this.#failReads(parts.host.ended.reason));
   }
 
   /** Whether polls should look at the outbox. */

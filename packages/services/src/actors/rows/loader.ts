@@ -43,7 +43,8 @@ const mailPerActor = { min: 2, max: 256 };
 const missesMax = 4_096;
 
 export class Loader {
-  readonly #misses = new Map<string, Misses>();
+  /** Calls and wakes have their own, or the rounds of one would undo what those of the other have found. */
+  readonly #misses = { calls: new Map<string, Misses>(), wakes: new Map<string, Misses>() };
   readonly #parts: LoaderParts;
   #defaults = new Defaults();
   #defaultsVersion = '';
@@ -70,7 +71,7 @@ export class Loader {
         ids.add(id);
         items.push([need, { id }]);
         if (hasCollections && turnMs !== undefined)
-          items.push([need, { id, spans: this.#misses.get(need.id)?.spans ?? [] }]);
+          items.push([need, { id, spans: this.#missesOf(need)?.spans ?? [] }]);
       }
       if (need.key !== undefined) items.push([need, { id, key: textKey(need.key) }]);
       else if (need.hasMail) items.push([need, { id, mail }]);
@@ -90,14 +91,19 @@ export class Loader {
   }
 
   /** To be called when the handlers of a round have returned, or were found to be slow. */
-  noteMisses({ ready }: View): void {
+  noteMisses(view: View): void {
     if (!this.#parts.hasCollections) return;
-    if (this.#misses.size > missesMax) this.#misses.clear();
-    for (const { id, entries } of ready) {
+    for (const { id, entries, isWoken, mail } of view.ready) {
+      const known = this.#misses[isWoken || mail ? 'wakes' : 'calls'];
+      if (known.size > missesMax) known.clear();
       const misses = entries?.endRound();
-      if (misses === undefined) this.#misses.delete(id);
-      else this.#misses.set(id, misses);
+      if (misses === undefined) known.delete(id);
+      else known.set(id, misses);
     }
+  }
+
+  #missesOf({ id, isWoken, hasMail }: Need): Misses | undefined {
+    return this.#misses[isWoken || hasMail ? 'wakes' : 'calls'].get(id);
   }
 
   /** It is a load, so a handler that waits for entries keeps its turn. */
@@ -125,7 +131,8 @@ export class Loader {
     const { backlogs, time, clock, onFailure } = this.#parts;
     const view = new View(backlogs, this.#defaults, time.now());
     const fetching: FetcherParts = { clock, onFailure, fetch: (id, spans) => this.#fetch(id, spans, turnMs) };
-    items.forEach(([{ id, key, isWoken = false }, wanted], at) => {
+    items.forEach(([need, wanted], at) => {
+      const { id, key, isWoken = false } = need;
       const found = reading.items[at];
       const loaded = view.loaded.get(id);
       if (loaded === undefined) {
@@ -135,7 +142,7 @@ export class Loader {
         view.loaded.set(id, { id, row, turn, isWoken, actor: row && actorOf(row), answers: new Map() });
       } else if (loaded.turn === 'other') return;
       else if (wanted.spans)
-        loaded.entries = new EntryFetcher(fetching, found as RowCollections, this.#misses.get(id));
+        loaded.entries = new EntryFetcher(fetching, found as RowCollections, this.#missesOf(need));
       else if (wanted.mail) addMail(view, loaded, found as RowMail);
       else if (typeof found === 'string') loaded.answers.set(key as string, unpackAnswer(found));
     });

@@ -129,6 +129,8 @@ export class RoundQueue {
       else if (!one.request.isSettled) running.push(one);
     }
     if (running.length === 0) return false;
+    for (const loaded of view.loaded.values())
+      if (loaded.turn === 'own' && this.#wakes.get(loaded.id)?.hasMail) loaded.keepsTurn = true;
     for (const { request } of running) request.awaits = 'commit';
     const { logged, stored, lost } = await this.#run(
       view,

@@ -21,6 +21,8 @@ export interface LoadedActor {
   readonly answers: Map<string, Answer>;
   /** Whether the round has to move the wake of its timers, which may be claimed. */
   readonly isWoken: boolean;
+  /** Set if a round of messages follows, which would rarely find the turn again. */
+  keepsTurn?: boolean;
   /** Only in a round, and if the definition has collections. */
   entries?: EntryFetcher;
   /** How many of its messages were loaded, and whether others are ready too. */
