@@ -54,7 +54,7 @@ BEGIN
   FOR wanted IN SELECT * FROM jsonb_to_recordset(pages) w (id bytea, key bytea, spans jsonb, mail int, "isWake" boolean) LOOP
     IF wanted."isWake" THEN PERFORM due FROM ${s}.actor_wakes WHERE kind = k AND id = wanted.id;
     ELSIF wanted.spans IS NOT NULL THEN PERFORM ${s}.actor_read_spans_1(k, wanted.id, wanted.spans);
-    ELSIF wanted.mail IS NOT NULL THEN PERFORM ${s}.actor_read_mail_1(k, wanted.id, wanted.mail, 0);
+    ELSIF wanted.mail IS NOT NULL THEN PERFORM ${s}.actor_read_mail_1(k, wanted.id, wanted.mail, NULL);
     -- The concatenation reads a state that is stored apart from its row.
     ELSIF wanted.key IS NULL THEN PERFORM state || timers FROM ${s}.actor_states WHERE kind = k AND id = wanted.id;
     ELSE PERFORM expires FROM ${s}.actor_keys WHERE kind = k AND id = wanted.id AND key = wanted.key;
