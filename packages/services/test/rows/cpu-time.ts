@@ -14,6 +14,11 @@ export function cpuMsBelow(root: number): number {
   return msPerTick * ticksOf(root);
 }
 
+/** @param data the directory of a running PostgreSQL */
+export function serverPidIn(data: string): number {
+  return Number.parseInt(readFileSync(`${data}/postmaster.pid`, 'utf8'), 10);
+}
+
 /** The cores that this process and its descendants have used, on average. */
 export function coresUsed(): string {
   return (cpuMsBelow(process.pid) / 1_000 / process.uptime()).toFixed(2);

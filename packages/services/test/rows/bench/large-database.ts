@@ -8,6 +8,7 @@ import { freePorts } from '../../../../bench/dist/free-ports.js';
 import { startMember } from '../../../../bench/dist/peers/member-processes.js';
 import { createData, planPostgres, postgresServerIn } from '../../../../bench/dist/peers/postgres-server.js';
 import { password } from '../../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { serverPidIn } from '../cpu-time.ts';
 import { onRows, type Site } from '../site.ts';
 import { copyRows, farFutureMs, idOf, writeModels } from './copies.ts';
 
@@ -87,7 +88,13 @@ export async function largeDatabase(
     for (const file of readdirSync(base).filter((name) => Number(name) >= firstUserOid))
       execFileSync('dd', [`if=${join(base, file)}`, 'iflag=nocache', 'count=0', 'status=none']);
   }
-  return { port, kind: kind as number, evict, anyId: () => idOf(1 + randomInt(actorCount)) };
+  return {
+    port,
+    pid: serverPidIn(data),
+    kind: kind as number,
+    evict,
+    anyId: () => idOf(1 + randomInt(actorCount)),
+  };
 }
 
 const firstUserOid = 16_384;

@@ -1,12 +1,14 @@
 /** The time and the memory that a start needs on a large database. */
 import { strictEqual } from 'node:assert';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Child } from '../child.ts';
+import { cpuMsBelow } from '../cpu-time.ts';
 import { onRows, patient, type Site, times } from '../site.ts';
 import { cartModule, noteBytes } from './copies.ts';
 import { report, verdict } from './figures.ts';
 import { largeDatabase, smallSchema } from './large-database.ts';
 
-const [instances, instanceMbMax] = [20, 200];
+const [instances, waveSize, instanceMbMax, idleMs] = [20, 5, 200, 5_000];
 
 export async function start(site: Site, folder: string): Promise<void> {
   const database = await largeDatabase(site, folder);
@@ -34,27 +36,36 @@ export async function start(site: Site, folder: string): Promise<void> {
   report('resident MB at the first call, large over empty', large.mb, empty.mb, { max: 1.5 });
 }
 
-/** They start one after another, and each serves more calls once all are running. */
+/** They start in waves, and each serves more calls once all are running. */
 export async function twenty(site: Site, folder: string): Promise<void> {
   const database = await largeDatabase(site, folder);
   const call = async (child: Child): Promise<void> =>
     strictEqual(await child.ask('call', database.anyId(), patient, 'add'), noteBytes);
   await database.evict();
-  const [children, seconds]: [Child[], string[]] = [[], []];
+  const children: Child[] = [];
   while (children.length < instances) {
     const beganAtMs = performance.now();
-    const child = site.own(new Child(onRows(database), cartModule));
-    await child.ready;
-    await call(child);
-    children.push(child);
-    seconds.push(((performance.now() - beganAtMs) / 1_000).toFixed(1));
+    await times(waveSize, async () => {
+      const child = site.own(new Child(onRows(database), cartModule));
+      children.push(child);
+      await child.ready;
+      await call(child);
+    });
+    console.log(
+      `${children.length} serve; the last ${waveSize} took ${(performance.now() - beganAtMs).toFixed()} ms.`,
+    );
   }
-  for (const child of children) await times(64, () => call(child));
+  await Promise.all(children.map((child) => times(64, () => call(child))));
+  const idling = (pid: number): Promise<string> => {
+    const beforeMs = cpuMsBelow(pid);
+    return sleep(idleMs).then(() => ((cpuMsBelow(pid) - beforeMs) / idleMs).toFixed(2));
+  };
+  const [inAll, ofServer] = await Promise.all([process.pid, database.pid].map(idling));
+  console.log(`While they idle, they take ${inAll} cores, of which the database has ${ofServer}.`);
   const peaks = await Promise.all(
     children.map(async (child) => Math.ceil((await child.ask<number>('peakMemory')) / 1e6)),
   );
   await Promise.all(children.map((child) => child.ask('stop')));
-  console.log(`Seconds to the first call: ${seconds.join(', ')}`);
   verdict(
     Math.max(...peaks) <= instanceMbMax,
     `peak resident MB: ${peaks.join(', ')}; the goal is at most ${instanceMbMax}`,

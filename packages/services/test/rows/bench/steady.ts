@@ -3,11 +3,9 @@
  * server keeps its default autovacuum, which reaches each table every few minutes, so a short run cannot pass.
  */
 import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DurableActors } from '@quorate/services';
-import { coresUsed, cpuMsBelow } from '../cpu-time.ts';
+import { coresUsed, cpuMsBelow, serverPidIn } from '../cpu-time.ts';
 import { onRows, patient, type Site, times } from '../site.ts';
 import { verdict } from './figures.ts';
 
@@ -28,7 +26,7 @@ const statistics = `SELECT
 export async function steady(site: Site, minutes: number): Promise<void> {
   const server = await site.server();
   const session = await site.session(server);
-  const pid = Number.parseInt(readFileSync(join(server.data, 'postmaster.pid'), 'utf8'), 10);
+  const pid = serverPidIn(server.data);
   const { actors, warnings } = await site.app<Rooms>(onRows(server), new URL('./room.mjs', import.meta.url));
   let calls = 0;
   const post = (): Promise<void> =>
