@@ -29,7 +29,7 @@ export async function reportOnStore(
 
 /** @param more lines for the end of the summary */
 export function storeReportLines(
-  { kind, prefix, clusterId, state, instances, groups, problems, lastBreak }: PrefixReport,
+  { kind, prefix, clusterId, state, actors, instances, groups, problems, lastBreak }: PrefixReport,
   more: readonly string[] = [],
 ): string[] {
   const instanceRows = instances.map(({ name, release = '0.1.0', versions }) => [
@@ -47,6 +47,7 @@ export function storeReportLines(
     ...field('Prefix', `${prefix} in ${engineNames[kind]}`),
     ...field('Cluster', clusterId),
     ...field('State', state),
+    ...(actors === undefined ? [] : field('Actors', 'in rows, which quorate actors shows')),
     ...field('Instances', String(instances.length)),
     ...(lastBreak === undefined ? [] : field('Break', new Date(lastBreak.timeMs).toISOString())),
     ...more,

@@ -51,6 +51,9 @@ async function inspectStore(store: StoreOptions, flags: OutputFlags): Promise<vo
   const { reportOnStore, storeReportLines } = await import('../store-report.ts');
   const report = await reportOnStore(store, { verifies: true });
   const isIntact = report.problems.length === 0;
-  print(flags, report, [...storeReportLines(report), ...(isIntact ? ['', 'No damage found.'] : [])]);
+  const verdict = report.actors
+    ? 'No damage found in the log. The rows of actors were not read.'
+    : 'No damage found.';
+  print(flags, report, [...storeReportLines(report), ...(isIntact ? ['', verdict] : [])]);
   if (!isIntact) process.exitCode = 1;
 }

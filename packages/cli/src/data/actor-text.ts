@@ -1,5 +1,6 @@
 /** How the command line and the console describe durable actors and their messages. */
 
+import type { ActorTotals } from '@quorate/consensus/internal';
 import type { PendingMessage } from '@quorate/services';
 import type { ShownActor } from '@quorate/services/internal';
 import { whole } from '../short-text.ts';
@@ -12,6 +13,13 @@ export const totalColumns = [
   ['Stuck', 'stuckMessages'],
   ['Unsent jobs', 'waitingJobs'],
 ] as const;
+
+/** The cells under `totalColumns`. An estimate begins with a tilde. */
+export function totalCells<Cell>(totals: ActorTotals, format: (count: number) => Cell): (Cell | string)[] {
+  return totalColumns.map(([, name]) =>
+    totals.estimated?.includes(name) ? `~${format(totals[name])}` : format(totals[name]),
+  );
+}
 
 export const jobsUnknownText =
   'Awaited jobs are not shown, because the leader runs Quorate 0.5.0 or earlier.';

@@ -16,6 +16,7 @@ import {
   jobsUnknownText,
   receiverOf,
   senderOf,
+  totalCells,
   totalColumns,
   unreadText,
 } from './actor-text.ts';
@@ -46,7 +47,7 @@ const help = `
 A message is stuck if its last attempt has failed. It is retried until it
 succeeds or is dropped, and later ones between the same two actors wait for it.
 States are shown as stored, without pending migrations. Lists shorten long
-values; --json does not.
+values; --json does not. For actors in rows, a total with ~ is an estimate.
 
 Examples:
   quorate actors
@@ -85,7 +86,7 @@ export function addActors(program: Command): void {
             if (id !== undefined && collection === undefined)
               return showActor(source, { name, id }, flags, limits);
             return withInspector(source, name, limits, async (inspector) => {
-              if (drop !== undefined) return showDropped(name, await inspector.drop(drop));
+              if (drop !== undefined) return showDropped(inspector.name, await inspector.drop(drop));
               if (id === undefined || collection === undefined) return showDefinition(inspector, name, flags);
               return showCollection(inspector, { name, id, collection }, flags);
             });
@@ -211,7 +212,7 @@ function showDropped(name: string, message: PendingMessage): Output {
 function totalsTable(totals: readonly (readonly [string, ActorTotals])[]): string[] {
   return table([
     ['definition', ...totalColumns.map(([title]) => title.toLowerCase())],
-    ...totals.map(([name, counts]) => [name, ...totalColumns.map(([, count]) => counts[count])]),
+    ...totals.map(([name, counts]) => [name, ...totalCells(counts, Number)]),
   ]);
 }
 

@@ -6,7 +6,14 @@ import type { Engine } from '../format/on-etcd.ts';
 import { type Keys, keysOf } from '../platform/stores/keys.ts';
 import type { Break, Guard, Store, StoreRequests } from '../platform/stores/store.ts';
 import type { LogIndex } from '../protocols/protocol.ts';
-import { decodeGate, decodePresence, decodeRecord, decodeSnapshots, type Identity } from './format/values.ts';
+import {
+  decodeGate,
+  decodePresence,
+  decodeRecord,
+  decodeSnapshots,
+  type Identity,
+  rowsFormat,
+} from './format/values.ts';
 import { isIntact } from './log/chunks.ts';
 import { openPrefix, requireOwnCluster } from './log/open-prefix.ts';
 import { readLog, readRecords } from './log/read-log.ts';
@@ -18,6 +25,8 @@ export interface PrefixReport {
   readonly prefix: string;
   readonly clusterId: string;
   readonly state: Identity['state'];
+  /** Set if actors without `version` are rows, which this report does not cover. */
+  readonly actors?: 'rows';
   /** `versions` are those of the state machine of group 0. */
   readonly instances: readonly {
     readonly name: string;
@@ -98,6 +107,7 @@ export async function inspectPrefix(parts: InspectParts): Promise<PrefixReport> 
     prefix,
     clusterId,
     state,
+    ...(opened.identity.format === rowsFormat && { actors: 'rows' as const }),
     instances: await instancesIn(store, keys),
     groups,
     problems,

@@ -43,13 +43,13 @@ export function definitionOfJob(jobId: string): string | undefined {
 }
 
 export class ActorInspector {
-  readonly #name: string;
+  readonly name: string;
   readonly #group: ActorGroup;
   readonly #limits: CallOptions;
 
   /** @param limits apply to each call */
   constructor(name: string, group: ActorGroup, limits: CallOptions) {
-    this.#name = name;
+    this.name = name;
     this.#group = group;
     this.#limits = limits;
   }
@@ -107,7 +107,7 @@ export class ActorInspector {
   async jobs(limit: number, id: string): Promise<FirstItems<AwaitedJob> | undefined> {
     checkName('id', id);
     const limits = { jobsMax: limit, messagesMax: 0 };
-    const pending = await readPending((query) => this.#query(query), { name: this.#name, id }, limits);
+    const pending = await readPending((query) => this.#query(query), { name: this.name, id }, limits);
     return pending && { items: pending.jobs, hasMore: pending.hasMore };
   }
 
@@ -115,7 +115,7 @@ export class ActorInspector {
   async ownerOf(jobId: string): Promise<string | undefined> {
     const number = Number(actorJobId.exec(jobId)?.[2]);
     const owner = await this.#query<JobOwner | ActorCounts>(['counts', 'owner', number]);
-    if (!('id' in owner) || jobId !== `${outboxNameOf(this.#name, owner.createdAtMs)}-${number}`)
+    if (!('id' in owner) || jobId !== `${outboxNameOf(this.name, owner.createdAtMs)}-${number}`)
       return undefined;
     return owner.id ?? undefined;
   }
@@ -129,8 +129,8 @@ export class ActorInspector {
       (await this.#group.propose([actorCommandKind.dropMessage, number], this.#limits))
     )
       return pendingMessageOf(message);
-    const line = `no message ${number} is waiting in ${this.#name}: it may have been delivered or dropped already`;
-    throw new CodedError('ERR_NOT_FOUND', line, { name: this.#name, number });
+    const line = `no message ${number} is waiting in ${this.name}: it may have been delivered or dropped already`;
+    throw new CodedError('ERR_NOT_FOUND', line, { name: this.name, number });
   }
 
   async #first<Item>(

@@ -3,7 +3,13 @@
  * messages are left to the app's own processes.
  */
 import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
-import { builtInKey, type WallTimeUser, wallTimeKey } from '@quorate/consensus/internal';
+import {
+  builtInKey,
+  type RowInspector,
+  rowInspectorKey,
+  type WallTimeUser,
+  wallTimeKey,
+} from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
 import { defineDurableActor, handlersOf } from '../actors/definition.ts';
 import { actorCommandKind, effectsVersion, laterEffectsVersions } from '../actors/message.ts';
@@ -39,8 +45,7 @@ function createPassive(version: number): ReturnType<typeof createEffectMachine> 
   };
 }
 
-/** For definitions without `version`. On etcd, a node of the command line loads this, and it begins no upgrade. */
-export default laterEffectsVersions.reduce(
+const passive = laterEffectsVersions.reduce(
   (previous, version) =>
     defineStateMachine({ version, previous, servesPrevious: true }, () =>
       createPassive(version),
@@ -49,6 +54,12 @@ export default laterEffectsVersions.reduce(
     createPassive(effectsVersion),
   ) as StateMachineDefinition,
 ) as StateMachineDefinition;
+
+const inspectRows: RowInspector = async (host, kind) =>
+  new (await import('../actors/rows/reading/inspected-kind.ts')).InspectedKind(host, kind);
+
+/** For definitions without `version`. On a store, a node of the command line loads this, and it begins no upgrade. */
+export default { ...passive, [rowInspectorKey]: inspectRows } as StateMachineDefinition;
 
 /** For definitions with `version`. @param onNeedsCode is told of an entry that runs a handler, which voids the state */
 export function passiveVersioned(version: number, onNeedsCode: () => void): StateMachineDefinition {

@@ -1,6 +1,12 @@
 /** Finds the durable actors of a running cluster. It creates no group, and sends nothing to other state machines. */
 import type { CallOptions, Cluster } from '@quorate/consensus';
-import { type ActorTotals, actorTotalsOf, environmentOf, observerOf } from '@quorate/consensus/internal';
+import {
+  type ActorTotals,
+  actorTotalsOf,
+  environmentOf,
+  observerOf,
+  shownNameOf,
+} from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
 import { logsEffects } from '../actors/message.ts';
 import { ActorInspector } from './actor-inspector.ts';
@@ -34,8 +40,14 @@ export async function findRunningActors(cluster: Cluster, limits: CallOptions): 
     await observer.confirmLeader({ ...limits, ...(timeoutMs !== undefined && { timeoutMs }) }, group.number);
   }
   const totals = await actorTotalsOf(groups, observer, Math.min(surveyMs, limits.timeoutMs ?? surveyMs));
+  const { rowCatalog } = environmentOf(cluster);
+  const inRows = (await rowCatalog?.totals(limits)) ?? [];
+  for (const [listed, counts] of inRows) totals.set(shownNameOf(listed), counts);
 
   async function inspect(name: string): Promise<ActorInspector> {
+    const [listed] = inRows.find(([one]) => shownNameOf(one) === name) ?? [];
+    if (rowCatalog && listed)
+      return new ActorInspector(listed.name, rowCatalog.inspect(listed, passiveMachine), limits);
     const group = groups.find((one) => one.name === name);
     if (group && totals.has(name))
       return new ActorInspector(name, await observer.reach(group, limits), limits);

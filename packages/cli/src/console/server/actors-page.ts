@@ -1,4 +1,6 @@
 /** The page for durable actors: all definitions with the messages and actors of one, or one actor with its jobs. */
+import type { Cluster } from '@quorate/consensus';
+import { environmentOf } from '@quorate/consensus/internal';
 import type { PendingMessage } from '@quorate/services';
 import { type ActorInspector, findRunningActors, type ShownActor } from '@quorate/services/internal';
 import {
@@ -7,6 +9,7 @@ import {
   jobsUnknownText,
   receiverOf,
   senderOf,
+  totalCells,
   totalColumns,
   unreadText,
 } from '../../data/actor-text.ts';
@@ -27,7 +30,7 @@ export async function actorsPage(source: PageSource, parameters: URLSearchParams
     title: unread.length === 0 ? title : shortened(`${title}. ${unreadText(unread)}`),
     columns: [code('Definition'), ...totalColumns.map(([name]) => number(name))],
     rows: ranked.slice(0, limit).map(([name, counts]) => ({
-      cells: [name, ...totalColumns.map(([, count]) => whole(counts[count]))],
+      cells: [name, ...totalCells(counts, whole)],
     })),
   };
   const name = parameters.get('definition') || ranked[0]?.[0];
@@ -67,6 +70,19 @@ export async function actorsPage(source: PageSource, parameters: URLSearchParams
     next: hasMore ? ids.at(-1) : undefined,
     definitions: choice,
   };
+}
+
+/** For the page of groups, which is also shown during an outage: the definitions that have rows in place of a group. */
+export async function rowTables(cluster: Cluster, prefix: string): Promise<Table[]> {
+  const all =
+    (await environmentOf(cluster)
+      .rowCatalog?.list({})
+      .catch(() => [])) ?? [];
+  const rows: Table['rows'] = all
+    .filter(({ name, isOpened }) => isOpened && name.startsWith(prefix))
+    .map(({ name }) => ({ cells: [name], links: { 0: { view: 'actors', definition: name, id: '' } } }));
+  const title = `${rows.length > limit ? `The first ${limit} definitions` : 'Definitions'} whose actors are rows`;
+  return rows.length === 0 ? [] : [{ title, columns: [code('Definition')], rows: rows.slice(0, limit) }];
 }
 
 async function actorsTable(inspector: ActorInspector, name: string, ids: readonly string[]): Promise<Table> {

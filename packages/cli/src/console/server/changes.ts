@@ -33,7 +33,7 @@ export function changesOf(cluster: Cluster): Actions {
     async drop(name, number) {
       if (!/^[1-9]\d{0,15}$/.test(number)) throw optionInvalid('value', number, 'the number of a message');
       const inspector = await (await findRunningActors(cluster, limits)).inspect(name);
-      return droppedText(name, await inspector.drop(Number(number)));
+      return droppedText(inspector.name, await inspector.drop(Number(number)));
     },
     async transfer(node) {
       await cluster.transferLeadership(node, limits);

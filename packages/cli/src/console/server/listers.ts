@@ -6,7 +6,7 @@ import { typedJson } from '../../data/typed-json.ts';
 import { bytesText } from '../../layout.ts';
 import { shortened, timeText, whole } from '../../short-text.ts';
 import type { Button, Listing } from '../page/messages.ts';
-import { actorsPage } from './actors-page.ts';
+import { actorsPage, rowTables } from './actors-page.ts';
 import { code, limit, number, offsetOf } from './columns.ts';
 import type { GroupList } from './groups.ts';
 import type { Lister } from './http.ts';
@@ -54,8 +54,12 @@ export function listersOf(
     return { tables: [{ title: 'Files', columns, rows }], next };
   }
 
-  const groupsPage: Lister = async (parameters) =>
-    groups.page(parameters.get('prefix') ?? '', offsetOf(parameters), limit, surveyMs);
+  async function groupsPage(parameters: URLSearchParams): Promise<Listing> {
+    const [prefix, offset] = [parameters.get('prefix') ?? '', offsetOf(parameters)];
+    const page = await groups.page(prefix, offset, limit, surveyMs);
+    return offset > 0 ? page : { ...page, tables: [...page.tables, ...(await rowTables(cluster, prefix))] };
+  }
+
   const source = { cluster, listings, canWrite };
   const actors: Lister = (parameters) => actorsPage(source, parameters);
   const jobs: Lister = (parameters) => jobsPage(source, parameters);

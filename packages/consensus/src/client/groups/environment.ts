@@ -1,6 +1,7 @@
 /** What the cluster gives a service. This is the only place that turns the way in which it runs into capabilities. */
 import { randomUUID } from 'node:crypto';
 import type { CodedError } from '@quorate/core';
+import type { ActorTotals, ListedRowKind } from '../../format/node-message.ts';
 import { etcdCommandBytesMax } from '../../format/on-etcd.ts';
 import type { CallMeter } from '../traffic.ts';
 import type { CallOptions } from '../waiting-call.ts';
@@ -12,6 +13,16 @@ export interface RowGroup {
   propose(command: unknown, options?: CallOptions): Promise<unknown>;
   query(query: unknown, options?: CallOptions): Promise<unknown>;
   status(): { readonly leader?: string | undefined };
+}
+
+/** @internal The definitions in rows, which this process need not have. None of it opens or creates one. */
+export interface RowCatalog {
+  /** All of them, or only the one with this name. */
+  list(options: CallOptions, name?: string): Promise<readonly ListedRowKind[]>;
+  /** It leaves out a name that was never opened, unless messages wait for it. */
+  totals(options: CallOptions): Promise<readonly (readonly [ListedRowKind, ActorTotals])[]>;
+  /** @param module a state machine that has a `RowInspector` */
+  inspect(listed: ListedRowKind, module: URL): RowGroup;
 }
 
 export interface Environment extends Capabilities {
@@ -31,6 +42,8 @@ export interface Environment extends Capabilities {
   meterOfCalls?(definition: string, method: string): CallMeter;
   /** @internal Set if actors without `version` are rows of PostgreSQL. It takes the place of `openGroup` for them. */
   openRows?(name: string, options: CallOptions): Promise<RowGroup>;
+  /** @internal Set in the app's thread if `openRows` is. */
+  readonly rowCatalog?: RowCatalog;
   /** The URL that this process has for a key of `stateMachines`. */
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */

@@ -22,7 +22,11 @@ export async function describeLostMessages(
 ): Promise<string | undefined> {
   const timeoutMs = Math.max(1, Math.min(countMsMax, Math.floor((deadlineMs - clock.nowMs()) / 4)));
   const counts = await queryActors(client, ['counts'], { timeoutMs, signal }).catch(() => undefined);
-  const count: number | undefined = Object(counts).waitingMessages;
+  return describeLoss(name, Object(counts).waitingMessages);
+}
+
+/** @param count of the waiting messages, if it is known */
+export function describeLoss(name: string, count: number | undefined): string | undefined {
   if (count === 0) return undefined;
   const lost =
     count === undefined ? 'any waiting messages, which could not be counted' : `${count} waiting message(s)`;

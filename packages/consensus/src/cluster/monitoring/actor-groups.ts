@@ -2,7 +2,12 @@
 
 import type { MetricFamily } from '../../client/groups/service-registry.ts';
 import type { NamedGroup } from '../../format/group-catalog.ts';
-import { type ActorTotals, type ReplicaPosition, surveyedGroupsMax } from '../../format/node-message.ts';
+import {
+  type ActorTotals,
+  type ListedRowKind,
+  type ReplicaPosition,
+  surveyedGroupsMax,
+} from '../../format/node-message.ts';
 import type { Observer } from './observer.ts';
 
 /** By name, from the replica that has applied most. A node of 0.2.0 reports none. */
@@ -28,6 +33,11 @@ export async function actorTotalsOf(
       return totals === undefined ? [] : [[name, totals] as const];
     }),
   );
+}
+
+/** @internal Messages can name a definition that does not exist, or a group of the log, which must not be taken for it. */
+export function shownNameOf({ name, isOpened }: ListedRowKind): string {
+  return isOpened ? name : `unknown/${name}`;
 }
 
 const gauges = [

@@ -1,12 +1,13 @@
 /** The metrics of a cluster in Prometheus's text format, whose units are seconds and bytes. */
 
+import { environmentOf } from '../../client/groups/environment.ts';
 import type { ActorSource } from '../../client/groups/service-actor.ts';
 import type { MetricFamily } from '../../client/groups/service-registry.ts';
 import type { Traffic } from '../../client/traffic.ts';
 import type { CallOptions } from '../../client/waiting-call.ts';
 import type { NodeMetrics, OperationMetrics } from '../../format/node-message.ts';
 import type { App } from '../app/app.ts';
-import { actorMetrics, actorTotalsOf } from './actor-groups.ts';
+import { actorMetrics, actorTotalsOf, shownNameOf } from './actor-groups.ts';
 import type { ClusterMetrics } from './cluster-monitor.ts';
 import { observerOf } from './observer.ts';
 
@@ -29,7 +30,16 @@ export async function librariesText(
   const ofApp = existing.filter(({ key }) => !registry.all('stateMachine').has(key));
   const measured = await Promise.allSettled([
     ...existing.map(({ name }) => measures.get(name)?.(cluster, rest)),
-    actorTotalsOf(ofApp, observerOf(cluster), rest.timeoutMs).then(actorMetrics),
+    Promise.all([
+      actorTotalsOf(ofApp, observerOf(cluster), rest.timeoutMs),
+      environmentOf(cluster)
+        .rowCatalog?.totals(rest)
+        .catch(() => []) ?? [],
+    ]).then(([ofLog, ofRows]) =>
+      actorMetrics(
+        new Map([...ofLog, ...ofRows.map(([listed, totals]) => [shownNameOf(listed), totals] as const)]),
+      ),
+    ),
   ]);
   return measured
     .flatMap((result) => (result.status === 'fulfilled' ? (result.value ?? []) : []))

@@ -15,24 +15,16 @@ import type {
   RowMail,
   RowSpan,
 } from './row-contents.ts';
+import type { ActorRow, RowViews } from './row-views.ts';
 
 /** The property under which a definition without `version` has its `RowSupport`. */
 export const rowSupportKey: unique symbol = Symbol.for('quorate.row-support');
 
+/** The property under which the state machine of the tools has its `RowInspector`. */
+export const rowInspectorKey: unique symbol = Symbol.for('quorate.row-inspector');
+
 /** A string with one character for each byte. */
 type Bytes = string;
-
-/** An actor as its table holds it. */
-export interface ActorRow {
-  /** It changes with every write, and is never 0. */
-  readonly version: number;
-  readonly tag: number;
-  /** It changes with the state or a collection. */
-  readonly revision: number;
-  readonly migrations: number;
-  readonly timers: Bytes;
-  readonly state: Bytes;
-}
 
 export type RowDefault = readonly [migrations: number, field: Bytes, value: Bytes | null];
 
@@ -151,6 +143,7 @@ export interface ActorRows {
 /** What the node provides. */
 export interface RowHost {
   readonly rows: ActorRows;
+  readonly views: RowViews;
   readonly clock: Clock;
   /** Aborts at a break, and when the node stops. */
   readonly ended: AbortSignal;
@@ -163,6 +156,7 @@ export interface RowHost {
 
 /** The actors of one definition. Both methods reject with a `CodedError` at the deadline. */
 export interface RowKind {
+  readonly kind: number;
   /** @returns a function that returns the result, or throws what a state machine would */
   propose(command: unknown, bytes: number, deadlineMs: number): Promise<() => unknown>;
   /** @param signal aborts when the caller has left. A query that waits for a change has an infinite deadline. */
@@ -192,11 +186,18 @@ export interface RowSupport {
   startHome(host: RowHost): Promise<RowHome>;
 }
 
+/** Shows the actors of a kind without their definition. */
+export type RowInspector = (host: RowHost, kind: number) => Promise<Pick<RowKind, 'propose' | 'query'>>;
+
 /** From the app's thread to the node. `claim` asks whether a group of the log may have the name and the key in `input`. */
 export interface RowMessage {
   readonly type: 'rows';
-  readonly action: 'open' | 'propose' | 'query' | 'cancel' | 'claim';
+  readonly action: 'open' | 'propose' | 'query' | 'cancel' | 'claim' | 'list' | 'count' | 'remove';
   readonly name: string;
+  /** From `open` or `list`. It keeps the callers of a removed definition away from a later one with the same name. */
+  readonly kind?: number;
+  /** Set if a `RowInspector` is to answer in place of the definition. */
+  readonly inspectorKey?: string;
   readonly input: Uint8Array;
   readonly timeoutMs: number;
   /** Names a query that its caller may cancel. */

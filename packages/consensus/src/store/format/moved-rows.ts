@@ -3,8 +3,8 @@
  * state of a group and the rows of a kind. `store/rows/sql/tables.ts` describes the columns.
  */
 import type { StateMachineDefinition } from '../../replication/state-machine.ts';
-import type { ActorRow } from './actor-rows.ts';
 import type { RowPost } from './row-contents.ts';
+import type { ActorRow } from './row-views.ts';
 
 /** A string with one character for each byte. */
 type Bytes = string;

@@ -1,6 +1,8 @@
 /** Translates collections, messages and jobs to and from the JSON of the routines, whose answers have bytes in base64. */
+
 import type { RowRequest } from '../format/actor-rows.ts';
 import type { JobRow, RowCollections, RowContents, RowMail, RowPost } from '../format/row-contents.ts';
+import type { ActorRow } from '../format/row-views.ts';
 
 /** The values of a statement follow each other in one binary parameter. */
 export class Values {
@@ -22,6 +24,19 @@ const warmedEntriesMax = 16;
 
 export function bytea(bytes: string): string {
   return `\\x${Buffer.from(bytes, 'latin1').toString('hex')}`;
+}
+
+export type SentRow = readonly [
+  version: number,
+  tag: number,
+  revision: number,
+  migrations: number,
+  timers: string,
+  state: string,
+];
+
+export function rowOf([version, tag, revision, migrations, timers, state]: SentRow): ActorRow {
+  return { version, tag, revision, migrations, timers: bytesOf(timers), state: bytesOf(state) };
 }
 
 export function bytesOf(base64: string): string {

@@ -170,7 +170,8 @@ export class Link {
     const admission = this.#admission;
     const { confirmedAtMs } = admission;
     // A primary that can no longer commit must not answer reads either. A load needs no lease, because a commit follows it.
-    const needsLease = routine === 'read' || routine === 'jobs' || routine === 'list';
+    const needsLease =
+      routine === 'read' || routine === 'jobs' || routine === 'list' || routine === 'inspect';
     const isConfirmed =
       confirmedAtMs !== undefined && !(needsLease && this.#parts.clock.nowMs() - confirmedAtMs > leaseMs);
     if (!isConfirmed && routine !== 'commit')

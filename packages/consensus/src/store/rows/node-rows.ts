@@ -1,6 +1,6 @@
 /** The rows in the thread of a node: it opens the definitions without `version`, and answers the app's thread. */
 import { CodedError, decodeCopy, hasCode, inTime, invariant, messageOf } from '@quorate/core';
-import { pause, typedLimits } from '@quorate/core/internal';
+import { pause, typedLimits, whenAborted } from '@quorate/core/internal';
 import { answerSome } from '../../format/outcomes.ts';
 import type { WallStamp } from '../../format/payload.ts';
 import { handlerThreads } from '../../platform/handlers/handler-pool.ts';
@@ -9,14 +9,21 @@ import {
   notOnRows,
   type RowAnswer,
   type RowHome,
+  type RowHost,
   type RowKind,
   type RowMessage,
   type RowSupport,
   rowSupportKey,
 } from '../format/actor-rows.ts';
 import type { Prefix } from '../log/open-prefix.ts';
+import { ChangeFeed } from './change-feed.ts';
 import { Link, type LinkParts } from './link.ts';
+import { NodeCatalog } from './node-catalog.ts';
+import { groupRemoved, PrefixLink } from './prefix-link.ts';
 import { PrefixRows } from './prefix-rows.ts';
+import { PrefixViews } from './prefix-views.ts';
+import { RowHealth } from './row-health.ts';
+import { Upkeep } from './upkeep.ts';
 
 export interface NodeRowsParts extends Omit<LinkParts, 'driver'> {
   readonly machines: { keys(): readonly string[]; load(key: string): Promise<object> };
@@ -32,18 +39,28 @@ export interface RowsLog {
   stamp(): WallStamp;
 }
 
+/** What exists once the prefix is open. */
+interface OpenRows extends RowHost {
+  readonly rows: PrefixRows;
+  readonly views: PrefixViews;
+  readonly catalog: NodeCatalog;
+}
+
 const followEveryMs = 500;
 
 export class NodeRows {
   readonly link: Link;
+  readonly health = new RowHealth();
   readonly #parts: NodeRowsParts;
   readonly #opening = new Map<string, Promise<RowKind>>();
   readonly #kinds = new Map<string, RowKind>();
+  /** The former kinds of removed definitions. Each runs here again once another instance or a message has named it. */
+  readonly #removed = new Map<string, number>();
   /** The queries that can be cancelled, by their tickets. */
   readonly #queries = new Map<string, AbortController>();
   /** Both are set before the node gets its first message. */
   #log!: RowsLog;
-  #rows!: Promise<PrefixRows>;
+  #rows!: Promise<OpenRows>;
   #home: Promise<RowHome> | undefined;
 
   static async create(parts: NodeRowsParts): Promise<NodeRows> {
@@ -56,22 +73,18 @@ export class NodeRows {
   }
 
   get problems(): string[] {
-    return [...this.#kinds.values()].flatMap(({ problem }) => problem ?? []);
+    return [...this.#kinds.values()].flatMap(({ problem }) => problem ?? []).concat(this.health.problems);
   }
 
   /** Timers run even if the app never opens their actors. */
   start(log: RowsLog): void {
-    const { machines, isTool, instance } = this.#parts;
+    const { machines, isTool } = this.#parts;
     this.#log = log;
-    this.#rows = log.prefix.then((prefix) => new PrefixRows(this.link, prefix));
-    const open = (key: string) =>
-      this.#open(key).catch(async (error: unknown) => {
-        // The failures of the log and of modules are reported elsewhere.
-        await log.prefix;
-        if (this.link.ended.aborted || hasCode(error, 'ERR_MODULE_INVALID')) return;
-        instance.warn(`the timers of the actors "${key}" do not run in this instance: ${messageOf(error)}`);
-      });
-    void Promise.allSettled([this.#follow(), ...(isTool ? [] : machines.keys().map(open))]);
+    this.#rows = log.prefix.then((prefix) => this.#openPrefix(prefix));
+    void Promise.allSettled([
+      this.#follow(),
+      ...(isTool ? [] : machines.keys().map((key) => this.#run(key))),
+    ]);
   }
 
   async receive(message: RowMessage): Promise<RowAnswer> {
@@ -94,9 +107,45 @@ export class NodeRows {
     return this.#within(timeoutMs, name, this.#requireOfLog(name, key, 'the client of a service actor'));
   }
 
+  #openPrefix(prefix: Prefix): OpenRows {
+    const { machines, clock, instance } = this.#parts;
+    const { stamp } = this.#log;
+    const link = new PrefixLink(this.link, prefix, clock);
+    const feed = new ChangeFeed(link);
+    const host = {
+      rows: new PrefixRows(link, feed),
+      views: new PrefixViews(link, feed),
+      clock,
+      ended: link.ended,
+      stamp,
+      outage: () => this.link.outage ?? this.link.delay,
+      warn: instance.warn,
+    };
+    const onListed = (name: string, kind: number): void => {
+      if (this.#removed.get(name) !== kind && this.#removed.delete(name) && !this.#kinds.has(name))
+        void this.#run(name);
+    };
+    const upkeep = new Upkeep({ link, health: this.health, stamp, onListed });
+    void upkeep.run();
+    return { ...host, catalog: new NodeCatalog({ host, upkeep, load: (key) => machines.load(key) }) };
+  }
+
+  async #run(key: string): Promise<void> {
+    try {
+      await this.#open(key);
+    } catch (error) {
+      // The failures of the log and of modules are reported elsewhere.
+      await this.#log.prefix;
+      if (this.link.ended.aborted || hasCode(error, 'ERR_MODULE_INVALID')) return;
+      this.#parts.instance.warn(
+        `the timers of the actors "${key}" do not run in this instance: ${messageOf(error)}`,
+      );
+    }
+  }
+
   /** Every instance can confirm a new server, so it has to know the latest commits before any definition polls. */
   async #follow(): Promise<void> {
-    const rows = await this.#rows;
+    const { rows } = await this.#rows;
     const { ended } = this.link;
     while (this.#kinds.size === 0 && !ended.aborted) {
       await rows.poll(0, []).catch(() => undefined);
@@ -117,10 +166,37 @@ export class NodeRows {
       await this.#within(timeoutMs, name, this.#requireOfLog(name, decoded as string | null, 'openGroup'));
       return () => null;
     }
-    const kind = this.#kinds.get(name) ?? (await this.#within(timeoutMs, name, this.#open(name)));
-    if (action === 'propose') return kind.propose(decoded, input.length, deadlineMs);
-    const answer = action === 'query' ? await kind.query(decoded, deadlineMs, signal) : null;
+    let answer: unknown;
+    if (action === 'open') answer = (await this.#within(timeoutMs, name, this.#openCurrent(name))).kind;
+    else if (action === 'propose' || action === 'query') {
+      const known = this.#kinds.get(name);
+      const isKnown = known !== undefined && known.kind === message.kind && !message.inspectorKey;
+      const kind = isKnown ? known : await this.#within(timeoutMs, name, this.#receiverOf(message));
+      if (action === 'propose') return kind.propose(decoded, input.length, deadlineMs);
+      answer = await kind.query(decoded, deadlineMs, signal);
+    } else answer = await (await this.#within(timeoutMs, name, this.#rows)).catalog.serve(message);
     return () => answer;
+  }
+
+  async #receiverOf({
+    name,
+    kind = 0,
+    inspectorKey,
+  }: RowMessage): Promise<Pick<RowKind, 'propose' | 'query'>> {
+    const { views, catalog } = await this.#rows;
+    views.endOf(kind).throwIfAborted();
+    if (inspectorKey !== undefined) return catalog.inspector(inspectorKey, kind);
+    // The caller has opened it in an earlier thread of this node.
+    const opened = this.#kinds.get(name) ?? (await this.#open(name));
+    if (opened.kind !== kind) throw groupRemoved();
+    return opened;
+  }
+
+  /** Any read of a kind notices that another instance has removed it. */
+  async #openCurrent(name: string): Promise<RowKind> {
+    const known = this.#kinds.get(name);
+    if (known !== undefined) await (await this.#rows).rows.list(known.kind, '', '').catch(() => undefined);
+    return this.#kinds.get(name) ?? this.#open(name);
   }
 
   #within<T>(timeoutMs: number, name: string, work: Promise<T>): Promise<T> {
@@ -135,12 +211,12 @@ export class NodeRows {
   /** One name in both places would show empty actors to whoever looks in the wrong one. */
   async #requireOfLog(name: string, key: string | null, means: string): Promise<void> {
     const { machines } = this.#parts;
-    const rows = await this.#rows;
+    const { rows } = await this.#rows;
     if (this.#log.hasGroup(name)) return;
     if (key !== null && machines.keys().includes(key) && rowSupportKey in (await machines.load(key)))
       throw notOnRows(`${means} for the actors "${name}"`);
     if (!(await rows.isRegistered(name))) return;
-    const line = `the actors "${name}" are kept in rows, so they have no group to open or remove. If their definition has gained a version, remove it`;
+    const line = `the actors "${name}" are kept in rows, so they have no group to open. If their definition has gained a version, remove it`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { name });
   }
 
@@ -151,8 +227,7 @@ export class NodeRows {
   }
 
   async #openNow(name: string): Promise<RowKind> {
-    const { machines, clock, instance } = this.#parts;
-    const { link } = this;
+    const { machines } = this.#parts;
     const definition: { readonly [rowSupportKey]?: RowSupport } = await machines.load(name);
     const support = definition[rowSupportKey];
     if (support === undefined) {
@@ -162,28 +237,24 @@ export class NodeRows {
     const threads = handlerThreads.get(definition);
     invariant(threads !== undefined, 'a loaded definition without version has threads');
     threads.warm();
-    const rows = await this.#rows;
+    const host = await this.#rows;
     if (this.#log.hasGroup(name)) {
       const line = `"${name}" is a group in the log, whose actors cannot be converted to rows. Give the definition its version again`;
       throw new CodedError('ERR_FOREIGN_DATA', line, { name });
     }
-    const outage = () => link.outage ?? link.delay;
-    this.#home ??= support.startHome({
-      rows,
-      clock,
-      ended: link.ended,
-      stamp: this.#log.stamp,
-      outage,
-      warn: instance.warn,
-    });
+    this.#home ??= support.startHome(host);
     const kind = await (await this.#home).open({
       name,
       code: support.code,
       threads,
-      register: () => rows.register(name),
+      register: () => host.rows.register(name),
     });
     if (threads.isLoading()) await new Promise<void>((loaded) => threads.loadAhead(loaded));
     this.#kinds.set(name, kind);
+    whenAborted(host.views.endOf(kind.kind), () => {
+      this.#kinds.delete(name);
+      this.#removed.set(name, kind.kind);
+    });
     return kind;
   }
 }

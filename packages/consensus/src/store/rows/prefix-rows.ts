@@ -1,7 +1,6 @@
 /** The port `ActorRows`: it translates to and from the JSON of the routines. */
 import { randomInt } from 'node:crypto';
 import type {
-  ActorRow,
   ActorRows,
   RowBatch,
   RowDefault,
@@ -19,7 +18,7 @@ import type {
   RowMail,
 } from '../format/row-contents.ts';
 import { floorAt } from '../log/breaks.ts';
-import type { Prefix } from '../log/open-prefix.ts';
+import { type ChangeFeed, hashesOf } from './change-feed.ts';
 import {
   bytea,
   bytesOf,
@@ -29,19 +28,12 @@ import {
   encodePost,
   encodeWanted,
   pagesOf,
+  rowOf,
+  type SentRow,
   Values,
 } from './contents-json.ts';
-import type { Link, Statement } from './link.ts';
-
-/** The routines answer with all bytes in base64. */
-type SentRow = readonly [
-  version: number,
-  tag: number,
-  revision: number,
-  migrations: number,
-  timers: string,
-  state: string,
-];
+import type { Statement } from './link.ts';
+import type { PrefixLink } from './prefix-link.ts';
 
 interface SentReading {
   readonly items: readonly (SentRow | string | RowCollections | RowMail | null)[];
@@ -52,14 +44,14 @@ interface SentReading {
 type SentTurns = readonly (readonly [id: string, isOwn: boolean])[];
 
 export class PrefixRows implements ActorRows {
-  readonly #link: Link;
-  readonly #prefix: Prefix;
+  readonly #link: PrefixLink;
+  readonly #feed: ChangeFeed;
   /** Like tags, versions count up from a random point among 2^52. */
   #lastVersion = randomInt(2 ** 32) * 2 ** 20 + randomInt(2 ** 20);
 
-  constructor(link: Link, prefix: Prefix) {
+  constructor(link: PrefixLink, feed: ChangeFeed) {
     this.#link = link;
-    this.#prefix = prefix;
+    this.#feed = feed;
   }
 
   get committedTimes(): readonly number[] {
@@ -96,9 +88,11 @@ export class PrefixRows implements ActorRows {
   async commit(batch: RowBatch): Promise<readonly string[]> {
     const values = new Values();
     const { placeOf } = values;
+    const changed = hashesOf(batch.kind, batch.changes);
     const request = {
       ...batch,
       ...encodeContents(batch, values),
+      changed: placeOf(changed.toString('latin1')),
       version: ++this.#lastVersion,
       defaults: batch.defaults.map(([migrations, field, value]) => ({
         migrations,
@@ -129,7 +123,7 @@ export class PrefixRows implements ActorRows {
       request,
       bytes: values.bytes,
       pages,
-    });
+    }).finally(() => this.#feed.note(changed));
     return lost.map(bytesOf);
   }
 
@@ -145,7 +139,7 @@ export class PrefixRows implements ActorRows {
   moveJobs(kind: number, given: JobMoves): Promise<number | null> {
     const values = new Values();
     // A queue may have seen numbers that were lost in a break, and would skip them.
-    const floor = floorAt(this.#prefix, Number.POSITIVE_INFINITY);
+    const floor = floorAt(this.#link.prefix, Number.POSITIVE_INFINITY);
     const moves = { ...given, floor, settled: given.settled?.map((one) => encodePost(one, values)) };
     return this.#send({ routine: 'commit', request: { kind, moves }, bytes: values.bytes });
   }
@@ -174,7 +168,7 @@ export class PrefixRows implements ActorRows {
   }
 
   #send<Result>(statement: Statement): Promise<Result> {
-    return this.#link.send(this.#prefix, statement);
+    return this.#link.send(statement);
   }
 }
 
@@ -185,10 +179,6 @@ function encodeRequest(request: RowRequest) {
 function itemOf(item: SentReading['items'][number]): RowReading['items'][number] {
   if (typeof item === 'string') return bytesOf(item);
   return item && ('length' in item ? rowOf(item) : decodeContent(item));
-}
-
-function rowOf([version, tag, revision, migrations, timers, state]: SentRow): ActorRow {
-  return { version, tag, revision, migrations, timers: bytesOf(timers), state: bytesOf(state) };
 }
 
 function readingOf(turns: SentTurns, { items, defaultsVersion, defaults }: SentReading): RowReading {

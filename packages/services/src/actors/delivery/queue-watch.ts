@@ -1,12 +1,16 @@
 /** Finds the queues of a group whose oldest message or job does not move. An idle group needs no timer. */
-import type { BackgroundHost } from '@quorate/consensus/internal';
+import {
+  type BackgroundHost,
+  describeStalledJob,
+  describeStalledMessage,
+  stallMs,
+} from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import type { GroupState } from '../replicated/group-state.ts';
 
 /** Looks are counted instead of the time, so that a paused process reports nothing. */
 const lookEveryMs = 2_000;
-const looksMax = 5;
-const stall = `has waited for over ${(looksMax * lookEveryMs) / 1_000} s`;
+const looksMax = stallMs / lookEveryMs;
 
 /** `oldest` names the first item, so it changes when the queue moves. */
 type Queue = readonly [oldest: string, problem: string];
@@ -52,7 +56,6 @@ export class QueueWatch {
     }
   }
 
-  /** Ids, errors and the names that handlers have chosen stand in parentheses, which the HTTP endpoints leave out. */
   *#queues(): Generator<Queue> {
     const { name } = this.#host;
     const { mail, outbox: jobs } = this.#host.state();
@@ -60,18 +63,10 @@ export class QueueWatch {
       const number = queue.firstNumber;
       if (number === undefined) continue;
       const error = to === undefined ? mail.inbox.retries.get(number)?.[0] : queue.error;
-      const receiver = `${to ?? name} ${JSON.stringify(queue.get(number)?.toId)}`;
-      const detail = `message ${number} to ${receiver}${error ? `: ${error}` : ''}`;
-      const direction = to === undefined ? 'to' : 'from';
-      yield [
-        `message ${number}`,
-        `holds a message ${direction} the actors "${name}" that ${stall} (${detail})`,
-      ];
+      const place = `${to === undefined ? 'to' : 'from'} the actors "${name}"`;
+      const message = { number, to: to ?? name, toId: queue.get(number)?.toId, error };
+      yield [`message ${number}`, describeStalledMessage(place, message)];
     }
-    if (jobs.size > 0)
-      yield [
-        `job ${jobs.firstNumber}`,
-        `holds a job of the actors "${name}" that ${stall} to reach its queue: check that a running process has passed the option jobs to DurableActors.open`,
-      ];
+    if (jobs.size > 0) yield [`job ${jobs.firstNumber}`, describeStalledJob(name)];
   }
 }

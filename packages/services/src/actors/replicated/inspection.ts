@@ -18,8 +18,7 @@ import { bytesOfMessage } from './message-queue.ts';
 import type { Outbox } from './outbox.ts';
 import { stateToBytes, withoutDictionaries } from './packed-state.ts';
 
-export function inspectActor(actors: Actors, id: string): InspectedActor | null {
-  const actor = actors.get(id);
+export function inspectActor(actor: Actor | undefined): InspectedActor | null {
   if (actor === undefined) return null;
   const collections = (actor.owned ?? []).map(([name, , size]) => ({ name, size }));
   return {
@@ -30,7 +29,7 @@ export function inspectActor(actors: Actors, id: string): InspectedActor | null 
   };
 }
 
-function timersOf(actor: Actor | undefined): InspectedActor['timers'] {
+export function timersOf(actor: Pick<Actor, 'timers'> | undefined): InspectedActor['timers'] {
   return (actor?.timers ?? []).map(([name, atMs, tryAtMs]) => ({
     name,
     atMs,
@@ -74,19 +73,19 @@ export function pendingPageOf(
     jobs,
     next: null,
     timers: timersOf(actors.get(id)),
-    ...firstMessages(mail, id, messagesMax),
+    ...firstMessages((isStuck) => allMessagesAfter(mail, 0, { id, isStuck }), messagesMax),
   };
 }
 
-function firstMessages(
-  mail: Mail,
-  id: string,
+/** @param waiting the stuck messages of an actor, or all of them */
+export function firstMessages(
+  waiting: (isStuck: boolean) => Iterable<WaitingMessage>,
   limit: number,
 ): Pick<PendingPage, 'messages' | 'hasMoreMessages'> {
   const messages: WaitingMessage[] = [];
   let bytes = 0;
   for (const isStuck of limit === 0 ? [] : [true, false])
-    for (const message of allMessagesAfter(mail, 0, { id, isStuck })) {
+    for (const message of waiting(isStuck)) {
       if (!isStuck && message.error !== null) continue;
       if (messages.length >= limit || bytes >= batchBytesMax) return { messages, hasMoreMessages: true };
       messages.push(message);

@@ -23,6 +23,7 @@ import {
 import { Inbox, type Retry } from './inbox.ts';
 import {
   bytesOfMessage,
+  droppedText,
   errorBody,
   MessageQueue,
   messageFrom,
@@ -190,16 +191,15 @@ export class Mail {
     if (queue === undefined) return false;
     const message = queue.take(number);
     this.traces.delete(number);
-    const line = 'an operator has dropped the message';
     if (queue instanceof Outgoing) {
       if (queue.load.count === 0) queue.error = null;
       if (this.#answeredRequests.delete(number)) return true;
-      for (const reply of repliesTo(message, errorBody(line, 'ERR_OUTCOME_UNKNOWN'))) {
+      for (const reply of repliesTo(message, errorBody(droppedText, 'ERR_OUTCOME_UNKNOWN'))) {
         this.#answeredRequests.add(number);
         this.inbox.add(++this.lastNumber, { ...reply, from: message.to, to: this.name });
       }
     } else
-      for (const reply of repliesTo(message, errorBody(line, 'ERR_ABORTED')))
+      for (const reply of repliesTo(message, errorBody(droppedText, 'ERR_ABORTED')))
         this.send(rowOf(reply), context);
     return true;
   }

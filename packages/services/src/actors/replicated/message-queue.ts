@@ -102,6 +102,8 @@ export function outcomeOfJob(
   return messageFrom('', [`${job}`, to, id, kind, handler, body, null, context, 0]);
 }
 
+export const droppedText = 'an operator has dropped the message';
+
 export function errorBody(message: string, code: string | number | null, details: unknown = null): ReplyBody {
   const error = { message, ...(code === null ? {} : { code }), ...(details === null ? {} : { details }) };
   return [messageKind.error, ownCopyOf(toStored(error))];

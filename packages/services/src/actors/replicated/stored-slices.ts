@@ -4,13 +4,15 @@ import { type SliceRange, type StoredSlice, slicesMax } from '../message.ts';
 import { stateToBytes } from './packed-state.ts';
 import { rowBytes, type StoredRows } from './pages/collections.ts';
 
+/** A character of a key may take two bytes in the answer. */
+export const sliceBytesMax: number = batchBytesMax / 2;
+
 /** The collections share one limit on bytes, in their order. Each gets its first entry regardless. */
 export function readSlices(
   ranges: readonly SliceRange[],
   rowsOf: (name: string) => StoredRows,
 ): StoredSlice[] {
-  // A character of a key may take two bytes in the answer.
-  let bytesLeft = batchBytesMax / 2;
+  let bytesLeft = sliceBytesMax;
   return ranges.slice(0, slicesMax).map(([name, from, to, isReverse, limit]) => {
     const stored = rowsOf(name);
     const [rows, mayHaveMore] = stored.page(from, to, isReverse, limit, bytesLeft);

@@ -11,7 +11,9 @@ export function startRowHome(host: RowHost): RowHome {
   return {
     async open({ name, code: given, threads, register }) {
       const code = given as ActorCode;
-      return RowGroup.open({ host, time, poller, name, code, threads, kind: await register() });
+      const kind = await register();
+      const ended = host.views.endOf(kind);
+      return RowGroup.open({ host: { ...host, ended }, time, poller, name, code, threads, kind });
     },
   };
 }

@@ -54,6 +54,10 @@ export class Poller {
     this.#steps.within(0);
   }
 
+  remove(polled: Polled): void {
+    this.#cursors.delete(polled);
+  }
+
   /** The definition with this name, if this instance runs it. */
   find(name: string): Polled | undefined {
     for (const polled of this.#cursors.keys()) if (polled.name === name) return polled;
@@ -103,7 +107,7 @@ export class Poller {
   }
 
   #note(polled: Polled, cursors: Cursors, { wakes, lanes, keys, jobs, hasGarbage }: RowPollResult): void {
-    this.#cursors.delete(polled);
+    if (!this.#cursors.delete(polled)) return;
     this.#cursors.set(polled, cursors);
     if (keys !== null) {
       cursors.keysFromMs = keys.fromMs;

@@ -19,7 +19,7 @@ export function packTimers(timers: Actor['timers']): Bytes {
   return packFields(timers.flat());
 }
 
-function unpackTimers(packed: Bytes): Actor['timers'] {
+export function unpackTimers(packed: Bytes): Actor['timers'] {
   if (packed === '') return noTimers;
   const fields: readonly unknown[] = unpackFields(packed);
   return Array.from(

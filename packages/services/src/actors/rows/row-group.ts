@@ -1,13 +1,16 @@
-/** The actors of one definition in rows. It answers the commands and queries of a group, as far as rows have them. */
-import { notOnRows, type RowContents, type RowKind } from '@quorate/consensus/internal';
-import { type ActorQuery, isCall } from '../message.ts';
+/** The actors of one definition in rows. It answers the commands and queries of a group. */
+import type { RowContents, RowKind } from '@quorate/consensus/internal';
+import { optionInvalid } from '@quorate/core';
+import { whenAborted } from '@quorate/core/internal';
+import { type ActorQuery, type ActorView, isCall } from '../message.ts';
 import { textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
 import { Backlogs } from './backlogs.ts';
 import { isJobCommand, JobOutbox } from './job-outbox.ts';
 import { Loader } from './loader.ts';
 import type { Polled, Poller } from './poller.ts';
-import { Reads } from './reads.ts';
+import { ReadQueue } from './reading/read-queue.ts';
+import { RowQueries } from './reading/row-queries.ts';
 import { type RoundParts, RoundRunner } from './round.ts';
 import { RoundQueue } from './round-queue.ts';
 import { dueTimeOf, type View } from './view.ts';
@@ -33,7 +36,8 @@ export class RowGroup implements RowKind, Polled {
   readonly #parts: RowGroupParts;
   readonly #runner: RoundRunner;
   readonly #queue: RoundQueue;
-  readonly #reads: Reads;
+  readonly #queries: RowQueries;
+  readonly #defaults: ReadQueue<null, ActorView>;
   #left: Problem | undefined;
   #failure: Problem | undefined;
 
@@ -41,6 +45,7 @@ export class RowGroup implements RowKind, Polled {
     const group = new RowGroup(parts);
     await group.#queue.recordDefaults();
     parts.poller.add(group);
+    whenAborted(parts.host.ended, () => parts.poller.remove(group));
     return group;
   }
 
@@ -83,15 +88,18 @@ export class RowGroup implements RowKind, Polled {
       onRound: (view) => this.#noteRound(view),
       onFailure: (line) => this.noteFailure(line),
     });
-    this.#reads = new Reads({
+    const obstacleOf: typeof proposer.obstacleOf = (...given) => {
+      const obstacle = proposer.obstacleOf(...given);
+      this.#noteLeft(obstacle);
+      return obstacle;
+    };
+    this.#queries = new RowQueries({
       ...parts,
-      loader,
-      obstacleOf: (...given) => {
-        const obstacle = proposer.obstacleOf(...given);
-        this.#noteLeft(obstacle);
-        return obstacle;
-      },
-      wake: (id) => this.wake([id]),
+      timers: { time: parts.time, obstacleOf, wake: (id) => this.wake([id]) },
+    });
+    this.#defaults = new ReadQueue(host, async (reads) => {
+      const recorded = (await loader.read([]))[0].defaults.rows();
+      return reads.map((): ActorView => [0, null, 0, undefined, recorded]);
     });
   }
 
@@ -110,18 +118,13 @@ export class RowGroup implements RowKind, Polled {
   propose(command: unknown, bytes: number, deadlineMs: number): Promise<() => unknown> {
     if (isCall(command)) return this.#queue.call(command, bytes, deadlineMs);
     if (isJobCommand(command)) return this.outbox.propose(command, deadlineMs);
-    throw notOnRows('this command');
+    throw optionInvalid('command', command, 'a command of DurableActors');
   }
 
   async query(given: unknown, deadlineMs: number, signal?: AbortSignal): Promise<unknown> {
     const query = given as ActorQuery;
+    if (query[0] === 'get' && query[4]) return this.#defaults.add(null, { deadlineMs, signal });
     switch (query[0]) {
-      case 'get':
-        if (typeof query[2] === 'number') throw notOnRows('watch');
-        if (query[6]) throw notOnRows('read');
-        return this.#reads.get(query[1], deadlineMs, query[4]);
-      case 'list':
-        return this.#reads.list(query[1], query[2], deadlineMs);
       case 'outbox':
       case 'outboxCreatedAt':
       case 'awaited':
@@ -133,9 +136,7 @@ export class RowGroup implements RowKind, Polled {
         // A call waits for its turn in the queue of the rounds.
         return null;
       default:
-        throw notOnRows(
-          query[0] === 'counts' && query[1] === 'pending' ? 'pending' : `the query ${query[0]}`,
-        );
+        return this.#queries.answer(query, { deadlineMs, signal });
     }
   }
 

@@ -42,9 +42,12 @@ async function releaseAbandonedJobs(root: ServiceGroup): Promise<void> {
 
 /** The jobs were read first, so their group has existed in this cluster. A group of that name with another outbox is a later one. */
 async function isAbandoned({ environment, stopped }: ServiceGroup, outbox: string): Promise<boolean> {
-  const { queryActors } = environment;
+  const { queryActors, rowCatalog } = environment;
   if (queryActors === undefined) return false;
   const name = outbox.slice(0, outbox.lastIndexOf('-'));
-  const createdAtMs = await queryActors(name, ['outboxCreatedAt'], { signal: stopped });
+  const [inRows] = (await rowCatalog?.list({ signal: stopped }, name)) ?? [];
+  const createdAtMs = inRows?.isOpened
+    ? inRows.outboxCreatedAtMs
+    : await queryActors(name, ['outboxCreatedAt'], { signal: stopped });
   return createdAtMs === undefined || outboxNameOf(name, createdAtMs as number) !== outbox;
 }

@@ -25,6 +25,8 @@ import type { RowAnswer, RowMessage } from '../../../store/format/actor-rows.ts'
 import type { App } from '../../app/app.ts';
 import type { InstanceNode } from './instance-node.ts';
 
+type Target = Pick<RowMessage, 'name' | 'kind' | 'inspectorKey'>;
+
 /** How long after a deadline the node's own error is awaited, which can tell that a call has had no effect. */
 const graceMs = 250;
 const askMsMax = 2 ** 31 - 1;
@@ -55,10 +57,14 @@ export class RowClient {
     if (machine === undefined)
       throw optionInvalid('name', name, `a key of the option stateMachines (${modules.keys().join(', ')})`);
     machine.supply();
-    await this.#call('open', name, null, { timeoutMs: this.#openWithinMs, ...options });
+    const kind = await this.call('open', { name }, null, { timeoutMs: this.#openWithinMs, ...options });
+    return this.groupOf({ name, kind: kind as number });
+  }
+
+  groupOf(target: Target): RowGroup {
     return {
-      propose: (command, limits = {}) => this.#call('propose', name, command, limits),
-      query: (query, limits = {}) => this.#call('query', name, query, limits),
+      propose: (command, limits = {}) => this.call('propose', target, command, limits),
+      query: (query, limits = {}) => this.call('query', target, query, limits),
       status: () => ({ leader: this.#node.outageOf() === undefined ? localNodeName : undefined }),
     };
   }
@@ -71,18 +77,32 @@ export class RowClient {
     if (this.#namesOfLog.has(name)) return;
     checkName('name', name);
     const { stateMachine, timeoutMs = this.#openWithinMs, signal } = options ?? {};
-    await this.#call('claim', name, typeof stateMachine === 'string' ? stateMachine : null, {
+    await this.call('claim', { name }, typeof stateMachine === 'string' ? stateMachine : null, {
       timeoutMs,
       ...(signal && { signal }),
     });
     if (stateMachine !== undefined) this.#namesOfLog.add(name);
   }
 
-  #call(action: RowMessage['action'], name: string, input: unknown, options: CallOptions): Promise<unknown> {
+  call(action: RowMessage['action'], target: Target, input: unknown, options: CallOptions): Promise<unknown> {
     const send = (call: WaitingCall): void => {
-      if ('wait' in options && options.wait === true && options.timeoutMs === undefined)
-        call.deadlineMs = Number.POSITIVE_INFINITY;
-      this.#send(action, name, call).catch((error: unknown) => fail(call, error));
+      const { traffic } = this.#app;
+      const waits = 'wait' in options && options.wait === true;
+      if (waits && options.timeoutMs === undefined) call.deadlineMs = Number.POSITIVE_INFINITY;
+      const commands = Number(action === 'propose');
+      const isMetered = commands > 0 || (action === 'query' && !waits);
+      const noteAnswered = isMetered ? traffic.sending(commands > 0 ? 'commands' : 'reads') : undefined;
+      traffic.commandsInFlight += commands;
+      this.#send(action, target, call).then(
+        () => {
+          traffic.commandsInFlight -= commands;
+          noteAnswered?.(1);
+        },
+        (error: unknown) => {
+          traffic.commandsInFlight -= commands;
+          fail(call, error);
+        },
+      );
     };
     return waitFor(
       input,
@@ -93,7 +113,7 @@ export class RowClient {
     );
   }
 
-  async #send(action: RowMessage['action'], name: string, call: WaitingCall): Promise<void> {
+  async #send(action: RowMessage['action'], target: Target, call: WaitingCall): Promise<void> {
     const { clock, stopped } = this.#app;
     const { signal, deadlineMs } = call;
     const input = encodeWithin(typedLimits, call.input);
@@ -106,14 +126,21 @@ export class RowClient {
         throw this.#unanswered('ERR_NO_QUORUM', 'no answer in time; the call had no effect');
       if (!this.#node.isOpen()) continue;
       const ticket = action === 'query' && signal !== undefined ? randomUUID() : undefined;
-      const message: RowMessage = { type: 'rows', action, name, input, timeoutMs, ...(ticket && { ticket }) };
+      const message: RowMessage = {
+        type: 'rows',
+        action,
+        ...target,
+        input,
+        timeoutMs,
+        ...(ticket && { ticket }),
+      };
       let answer: RowAnswer;
       try {
         const limits = { timeoutMs: Math.min(timeoutMs + graceMs, askMsMax), ...(signal && { signal }) };
         answer = await this.#actor.ask(message, limits);
       } catch (error) {
         if (ticket !== undefined && !stopped.aborted) this.#actor.tell({ ...message, action: 'cancel' });
-        if (action !== 'propose' || hasCode(error, 'ERR_ABORTED')) continue;
+        if ((action !== 'propose' && action !== 'remove') || hasCode(error, 'ERR_ABORTED')) continue;
         throw this.#unanswered('ERR_OUTCOME_UNKNOWN', `${messageOf(error)}; the call may still take effect`);
       }
       if (!(answer instanceof Uint8Array)) throw new CodedError(answer.code, answer.message, answer.details);

@@ -23,6 +23,7 @@ import { askNode } from '../local/ask-node.ts';
 import type { NodeRestarts } from '../local/node-restarts.ts';
 import { type StartedThreads, startThreads, ThreadHost, type ThreadHostParts } from '../local/thread-host.ts';
 import { InstanceNode } from './instance-node.ts';
+import type { AppRowCatalog } from './row-catalog.ts';
 import type { RowClient } from './row-client.ts';
 import { backUpStore } from './store-backup.ts';
 
@@ -40,7 +41,7 @@ export class StoreHost extends ThreadHost implements Host {
   readonly #storage: StoreOptions;
   readonly #seen: EngineArgument['seen'];
   /** @internal Set during the start, if actors are rows. */
-  rows: RowClient | undefined;
+  rows: { readonly client: RowClient; readonly catalog: AppRowCatalog } | undefined;
   readonly nodes: InstanceNode;
   protected readonly restarts: NodeRestarts;
   /** Known once the first start has succeeded. */
@@ -150,7 +151,7 @@ export class StoreHost extends ThreadHost implements Host {
     const { stateMachine, startTimeoutMs } = this.parts.options;
     await this.nodes.open();
     if (hasRows(this.#storage))
-      this.rows = new (await import('./row-client.ts')).RowClient(this.parts.app, this.nodes, startTimeoutMs);
+      this.rows = (await import('./row-catalog.ts')).reachRows(this.parts.app, this.nodes, startTimeoutMs);
     if (stateMachine !== undefined) await this.parts.app.modules.load(stateMachine.href, this.stopped.signal);
     void this.parts.app.modules.loadOwn(this.stopped.signal);
     const node = this.system.local.ref<EngineMessage, string>(`${localNodeName}/${nodeActorName}`);

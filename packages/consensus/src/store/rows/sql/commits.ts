@@ -1,5 +1,6 @@
 /** The routines that make a commit count once, and keep the proof of it. */
-import { s } from './dialect.ts';
+import { commitsKept } from './changes.ts';
+import { bytesAt, s } from './dialect.ts';
 
 const latest = `FROM ${s}.actor_commits c WHERE c.home = h AND c.writer = w.writer ORDER BY c.number DESC LIMIT 1`;
 const tidyEvery = 64;
@@ -27,7 +28,7 @@ BEGIN
     WHERE w.home = h AND (SELECT c.made > now() - interval '1 minute' ${latest}) IS NOT TRUE LIMIT 64 FOR UPDATE SKIP LOCKED
   LOOP
     DELETE FROM ${s}.actor_writers WHERE home = h AND writer = quiet;
-    UPDATE ${s}.actor_commits SET retired = greatest(now(), to_timestamp(agreed_ms / 1000))
+    UPDATE ${s}.actor_commits SET changed = NULL, retired = greatest(now(), to_timestamp(agreed_ms / 1000))
       WHERE home = h AND writer = quiet AND retired IS NULL;
   END LOOP;
   -- Their commits stay for a week, by both clocks, for the instances that have seen them and were cut off since.
@@ -46,13 +47,17 @@ BEGIN
     WHERE c.home = h AND c.writer = me ORDER BY c.number DESC LIMIT 1;
   IF previous.number >= n THEN RETURN previous.result; END IF;
   IF request ? 'register' THEN outcome := to_json(${s}.actor_register_1(caller->>'cluster', request->>'register'));
+  ELSIF request ? 'remove' THEN outcome := ${s}.actor_remove_1((request->>'remove')::int);
+  ELSIF ${s}.actor_is_removed_1((request->>'kind')::int) THEN outcome := '"removed"';
   ELSIF request ? 'moves' THEN outcome := to_json(${s}.actor_move_jobs_1((request->>'kind')::int, request->'moves', bytes));
   ELSE outcome := ${s}.actor_store_1(me, request, bytes);
   END IF;
-  INSERT INTO ${s}.actor_commits VALUES (h, me, n, here, coalesce(nullif(agreed_ms, 0), previous.agreed, 0), outcome);
+  INSERT INTO ${s}.actor_commits VALUES (h, me, n, here, coalesce(nullif(agreed_ms, 0), previous.agreed, 0), outcome,
+    now(), NULL, ${bytesAt("request->'changed'")});
   -- A writer that does not live long tidies up too.
   IF n % ${tidyEvery} = 0 OR (agreed_ms > 0 AND previous.agreed = 0) THEN
-    DELETE FROM ${s}.actor_commits WHERE home = h AND writer = me AND number BETWEEN n - ${2 * tidyEvery} AND n - 1 AND server = here;
+    DELETE FROM ${s}.actor_commits WHERE home = h AND writer = me AND server = here
+      AND number BETWEEN n - ${commitsKept + 2 * tidyEvery} AND n - ${commitsKept};
     PERFORM ${s}.actor_retire_1(h, agreed_ms);
   END IF;
   RETURN outcome;

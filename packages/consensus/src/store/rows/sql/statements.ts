@@ -2,10 +2,13 @@
 import { admission } from './admission.ts';
 import { backlogs } from './backlogs.ts';
 import { backups, fenceOf } from './backups.ts';
+import { catalog } from './catalog.ts';
+import { changes } from './changes.ts';
 import { collections } from './collections.ts';
 import { commits } from './commits.ts';
 import { s, schemaName, settings } from './dialect.ts';
 import { founding, refuseOrphans } from './founding.ts';
+import { inspection } from './inspection.ts';
 import { jobs } from './jobs.ts';
 import { kinds } from './kinds.ts';
 import { mail } from './mail.ts';
@@ -15,9 +18,23 @@ import { restores } from './restores.ts';
 import { seals } from './seals.ts';
 import { tables } from './tables.ts';
 import { turns } from './turns.ts';
+import { upkeep } from './upkeep.ts';
 import { writes } from './writes.ts';
 
-export type Routine = 'confirm' | 'commit' | 'load' | 'read' | 'list' | 'jobs' | 'measure' | 'poll' | 'find';
+export type Routine =
+  | 'confirm'
+  | 'commit'
+  | 'load'
+  | 'read'
+  | 'list'
+  | 'jobs'
+  | 'measure'
+  | 'poll'
+  | 'inspect'
+  | 'changes'
+  | 'upkeep'
+  | 'purge'
+  | 'find';
 
 const exchange = `
 -- Its settings also hold for the routines that it calls.
@@ -39,9 +56,15 @@ BEGIN
     WHEN 'jobs' THEN result := ${s}.actor_read_jobs_1(request);
     WHEN 'measure' THEN result := ${s}.actor_measure_1(caller->>'cluster', request);
     WHEN 'poll' THEN result := ${s}.actor_poll_1(me, request);
+    WHEN 'inspect' THEN result := ${s}.actor_inspect_1(caller->>'cluster', request);
+    WHEN 'changes' THEN result := ${s}.actor_changes_1(h, me, request);
+    WHEN 'upkeep' THEN result := ${s}.actor_upkeep_1(caller->>'cluster', request);
+    WHEN 'purge' THEN result := to_json(${s}.actor_purge_1(caller->>'cluster', h));
     WHEN 'find' THEN result := (SELECT to_json(k.kind) FROM ${s}.actor_kinds k
       WHERE k.cluster = caller->>'cluster' AND k.name = request->>'name' AND k.is_opened);
   END CASE;
+  -- This follows the read, which could otherwise show a kind whose rows are partly deleted.
+  IF routine <> 'commit' AND request ? 'kind' AND ${s}.actor_is_removed_1((request->>'kind')::int) THEN result := '"removed"'; END IF;
   -- No lock keeps a DELETE out, so this follows the work, and undoes it.
   IF caller->>'markers' IS DISTINCT FROM ${s}.actor_markers_1(h) THEN RAISE 'a table of the actors was emptied or reloaded'; END IF;
   -- The counts come last, so they cover all that was read.
@@ -66,7 +89,7 @@ DO $install$ BEGIN
 PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${schemaName}'));
 IF EXISTS (SELECT FROM pg_proc WHERE proname = 'actor_exchange_1' AND pronamespace = '${s}'::regnamespace) THEN RETURN; END IF;
 IF to_regclass('${s}.actor_states') IS NOT NULL THEN ${refuseOrphans} END IF;
-${[tables, kinds, seals, founding, admission, turns, reads, collections, mail, jobs, backlogs, writes, commits, polls, exchange].join('\n')}
+${[tables, kinds, seals, founding, admission, turns, reads, collections, mail, jobs, backlogs, writes, commits, polls, catalog, inspection, changes, upkeep, exchange].join('\n')}
 ${backups}
 ${restores}
 END $install$;

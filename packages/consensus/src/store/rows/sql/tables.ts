@@ -24,9 +24,9 @@ export const durableTables = [...named('kinds'), ...kindTables, ...named('writer
 
 export const tables = `
 -- A kind is a definition under one prefix. The number of the kind without a name is the "home" of that prefix.
--- One that was never opened has only been sent messages. A removed one has false until its rows are deleted, and then true.
+-- One that was never opened has only been sent messages. A removed one records how far its rows have been deleted.
 CREATE TABLE ${s}.actor_kinds (cluster text COLLATE "C", name text COLLATE "C", kind int NOT NULL UNIQUE,
-  is_opened boolean NOT NULL DEFAULT true, removed boolean, PRIMARY KEY (cluster, name));
+  is_opened boolean NOT NULL DEFAULT true, removed jsonb, PRIMARY KEY (cluster, name));
 -- The name of a field may be too long for an index. A null value has been withdrawn.
 CREATE TABLE ${s}.actor_defaults (kind int, migrations int, field_hash bytea, version bigint NOT NULL, field bytea NOT NULL,
   value bytea, PRIMARY KEY (kind, migrations, field_hash));

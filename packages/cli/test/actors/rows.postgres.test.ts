@@ -1,0 +1,87 @@
+/** The command and the console on actors in rows, without the app's code. */
+import { Cluster } from '@quorate/consensus';
+import { DurableActors, Jobs } from '@quorate/services';
+import { expect, test, vi } from 'vitest';
+import {
+  patient as limits,
+  RealPostgres,
+} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { Folder, patient } from '../command.ts';
+import { RunningConsole } from '../console/running-console.ts';
+import order from './order.mjs';
+import till from './till.mjs';
+
+/** Leaves a timer, entries, two stuck messages and an awaited job. */
+async function runApp(postgres: { url: string; actors: 'rows' }) {
+  const stateMachines = {
+    till: new URL('./till.mjs', import.meta.url),
+    order: new URL('./order.mjs', import.meta.url),
+  };
+  await using cluster = await Cluster.start({
+    storage: { postgres },
+    stateMachines,
+    startTimeoutMs: limits.timeoutMs,
+  });
+  cluster.on('warning', () => undefined);
+  const jobs = await Jobs.open(cluster, { ...limits, work: [] });
+  const tills = await DurableActors.open(cluster, 'till', till, limits);
+  const orders = await DurableActors.open(cluster, 'order', order, { ...limits, jobs });
+  await tills.at('ada', limits).closeAt(Date.UTC(2100, 0));
+  for (const id of ['bob', 'eve']) await tills.at('ada', limits).pay(id, -1);
+  await orders.at('o1', limits).place('tea');
+  const job = (await orders.pending('o1', limits)).jobs[0]?.id ?? '';
+  return await vi.waitFor(async () => {
+    const { messages } = await tills.pending('ada', limits);
+    expect(messages.filter(({ error }) => error !== null)).toHaveLength(2);
+    expect(await jobs.get(job, limits)).toBeDefined();
+    return { job, numbers: messages.map(({ number }) => number) };
+  }, patient);
+}
+
+test('they show definitions, actors, entries, messages and jobs, and drop messages', async () => {
+  await using server = await RealPostgres.start('fsync=off');
+  const postgres = { url: server.url, actors: 'rows' } as const;
+  const { job, numbers } = await runApp(postgres);
+  await server.sql(
+    `INSERT INTO quorate.actor_states SELECT version, tag, revision, kind, migrations, ('p' || n)::bytea, timers, state
+      FROM quorate.actor_states, generate_series(1, 1999) n WHERE id = 'o1'`,
+    'ANALYZE quorate.actor_states',
+  );
+  const folder = new Folder();
+  folder.write('quorate.json', { storage: { postgres } });
+  const shown = async (line: string): Promise<string> => {
+    const { code, stdout, stderr } = await folder.call(line);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    return stdout;
+  };
+  const starting = RunningConsole.start(folder, '--write');
+
+  expect(await shown('inspect')).toMatch(/Actors +in rows.*The rows of actors were not read/s);
+  expect(await shown('actors')).toMatch(/order +~2000 +0 +0 +0 +0\n +till +1 +1 +2 +2 +0/);
+  expect(await shown('actors till ada')).toMatch(
+    /paid: 2 entries.*close at 2100.*stuck.*till "bob".*negative.*till "eve"/s,
+  );
+  expect(await shown(`actors till --drop ${numbers[0]}`)).toContain(
+    `Message ${numbers[0]} of till is dropped.`,
+  );
+
+  const view = await starting;
+  const page = async (name: string, parameters = {}) =>
+    (await view.list(name, parameters)).tables.map(({ rows }) => rows.map(({ cells }) => cells));
+  expect((await page('groups'))[1]).toEqual([['order'], ['till']]);
+  const [definitions, messages, actors, entries] = await page('actors');
+  expect(definitions?.map((cells) => cells.join(' '))).toEqual(['till 1 1 1 1 0', 'order ~2,000 0 0 0 0']);
+  expect([messages, actors, entries].map((rows) => rows?.map(([first]) => first))).toEqual([
+    [`${numbers[1]}`],
+    ['ada'],
+    ['["eve",-1]', '["bob",-1]'],
+  ]);
+  expect(
+    (await view.pages('actors', { definition: 'order', prefix: 'p19' })).map(({ length }) => length),
+  ).toEqual([50, 50, 11]);
+  expect((await page('actors', { definition: 'order', id: 'o1' })).flat(2)).toContain(job);
+  expect((await page('jobs', { id: job })).flat()).toContainEqual(['Actor', 'order "o1"']);
+  expect(await view.perform({ name: 'drop', target: 'till', value: `${numbers[1]}` })).toMatch(/^200 /);
+  expect((await page('actors'))[0]).toContainEqual(['till', '1', '1', '0', '0', '0']);
+  expect(await view.run.end('SIGTERM')).toMatchObject({ code: 0 });
+});

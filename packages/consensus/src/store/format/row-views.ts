@@ -1,0 +1,85 @@
+/** What readers and operators see of actors in rows. `actor-rows.ts` has the rounds, and the rules for errors. */
+import type { ActorTotals } from '../../format/node-message.ts';
+
+/** A string with one character for each byte. */
+type Bytes = string;
+
+/** An actor as its table holds it. */
+export interface ActorRow {
+  /** It changes with every write, and is never 0. */
+  readonly version: number;
+  readonly tag: number;
+  /** It changes with the state or a collection. */
+  readonly revision: number;
+  readonly migrations: number;
+  readonly timers: Bytes;
+  readonly state: Bytes;
+}
+
+export interface WantedActor {
+  readonly id: Bytes;
+  readonly ranges?:
+    | readonly (readonly [name: Bytes, from: Bytes, until: Bytes, isReverse: boolean, limit: number])[]
+    | undefined;
+  readonly wantsSizes?: boolean;
+}
+
+/** The number of an empty collection is 0. */
+export type ShownSlice = readonly [
+  entries: readonly (readonly [key: Bytes, value: Bytes])[],
+  mayHaveMore: boolean,
+  size: number,
+  collection: number,
+];
+
+export interface ShownRow {
+  readonly row: ActorRow;
+  readonly sizes: readonly (readonly [name: Bytes, size: number])[];
+  readonly slices: readonly ShownSlice[];
+}
+
+export type ShownMessage = readonly [
+  number: number,
+  body: Bytes,
+  error: Bytes | null,
+  attempts: number,
+  retryAtMs: number | null,
+];
+
+export interface PendingRows {
+  readonly createdAtMs: number;
+  /** A new job has yet to get its final number. */
+  readonly jobs: readonly (readonly [number: number, reply: Bytes, isNew: boolean])[];
+  readonly hasMoreJobs: boolean;
+  readonly timers: Bytes;
+  readonly stuck: readonly ShownMessage[];
+  readonly messages: readonly ShownMessage[];
+}
+
+/** Each answer is linearizable, and from one snapshot. A removed kind gives `ERR_NOT_FOUND`. */
+export interface RowViews {
+  /**
+   * Answers for the first of the wanted actors, and at least for one.
+   * @param room the slices of an actor end at `bytesMax`, and an entry counts for `entryBytes` more than its key and value
+   */
+  actors(
+    kind: number,
+    wanted: readonly WantedActor[],
+    room: { readonly bytesMax: number; readonly entryBytes: number },
+  ): Promise<readonly (ShownRow | null)[]>;
+  /** The next ones by their numbers. With `id`, those to that actor, and those from it within its definition. */
+  messages(
+    kind: number,
+    after: number,
+    id: Bytes | undefined,
+    isStuck: boolean,
+  ): Promise<readonly ShownMessage[]>;
+  pending(kind: number, id: Bytes, afterJob: number, wantsMessages: boolean): Promise<PendingRows>;
+  /** The time in the name of the outbox, and the actor that awaits the job. */
+  owner(kind: number, job: number): Promise<readonly [createdAtMs: number, id: Bytes | null]>;
+  totals(kind: number): Promise<ActorTotals>;
+  /** Calls `onChange` when the actor may have another revision, or the kind has ended. @returns a function that stops it */
+  watch(kind: number, id: Bytes, revision: number, onChange: () => void): () => void;
+  /** Like `RowHost.ended`, and it also aborts when this instance learns that the kind was removed. */
+  endOf(kind: number): AbortSignal;
+}

@@ -1,0 +1,122 @@
+/** The port `RowViews`, and the catalog of a prefix. It translates to and from the JSON of the routines. */
+import { whenAborted } from '@quorate/core/internal';
+import type { ActorTotals, ListedRowKind } from '../../format/node-message.ts';
+import type {
+  PendingRows,
+  RowViews,
+  ShownMessage,
+  ShownRow,
+  ShownSlice,
+  WantedActor,
+} from '../format/row-views.ts';
+import type { ChangeFeed } from './change-feed.ts';
+import { bytea, bytesOf, rowOf, type SentRow } from './contents-json.ts';
+import type { PrefixLink } from './prefix-link.ts';
+
+type SentActor = readonly [SentRow, ShownRow['sizes'], ShownRow['slices']];
+
+export class PrefixViews implements RowViews {
+  readonly #link: PrefixLink;
+  readonly #feed: ChangeFeed;
+
+  constructor(link: PrefixLink, feed: ChangeFeed) {
+    this.#link = link;
+    this.#feed = feed;
+  }
+
+  async actors(kind: number, given: readonly WantedActor[], room: object): ReturnType<RowViews['actors']> {
+    const wanted = given.map(({ id, ranges, wantsSizes }) => ({
+      id: bytea(id),
+      wantsSizes,
+      ranges: ranges?.map(([name, from, until, isReverse, most]) => ({
+        name: bytea(name),
+        from: bytea(from),
+        until: bytea(until),
+        isReverse,
+        most,
+      })),
+    }));
+    const request = { subject: 'actors', kind, wanted, ...room };
+    const found = await this.#link.send<(SentActor | null)[]>({
+      routine: 'inspect',
+      request,
+      pages: request,
+    });
+    return found.map((actor) => actor && shownRowOf(actor));
+  }
+
+  async messages(
+    kind: number,
+    after: number,
+    id: string | undefined,
+    isStuck: boolean,
+  ): Promise<ShownMessage[]> {
+    const request = { kind, number: after, id: id && bytea(id), isStuck };
+    return (await this.#inspect<ShownMessage[]>('messages', request)).map(messageOf);
+  }
+
+  async pending(kind: number, id: string, afterJob: number, wantsMessages: boolean): Promise<PendingRows> {
+    const sent = await this.#inspect<PendingRows>('pending', {
+      kind,
+      id: bytea(id),
+      number: afterJob,
+      wantsMessages,
+    });
+    return {
+      ...sent,
+      jobs: sent.jobs.map(([number, reply, isNew]) => [number, bytesOf(reply), isNew]),
+      timers: bytesOf(sent.timers),
+      stuck: sent.stuck.map(messageOf),
+      messages: sent.messages.map(messageOf),
+    };
+  }
+
+  async owner(kind: number, job: number): ReturnType<RowViews['owner']> {
+    const [createdAtMs, id] = await this.#inspect<[number, string | null]>('owner', { kind, number: job });
+    return [createdAtMs, id && bytesOf(id)];
+  }
+
+  async totals(kind: number): Promise<ActorTotals> {
+    const sent = Object.entries(await this.#inspect<Record<string, [number, boolean]>>('totals', { kind }));
+    const estimated = sent.flatMap(([name, [, isEstimate]]) => (isEstimate ? [name] : []));
+    const totals = Object.fromEntries(sent.map(([name, [count]]) => [name, count])) as object as ActorTotals;
+    return estimated.length === 0 ? totals : { ...totals, estimated };
+  }
+
+  watch(kind: number, id: string, revision: number, onChange: () => void): () => void {
+    const stops = [this.#feed.add({ kind, id, revision, onChange }), whenAborted(this.endOf(kind), onChange)];
+    return () => {
+      for (const stop of stops) stop();
+    };
+  }
+
+  endOf(kind: number): AbortSignal {
+    return this.#link.endOf(kind);
+  }
+
+  /** All kinds, or only the one with this name. */
+  catalog(name: string | undefined): Promise<readonly ListedRowKind[]> {
+    return this.#inspect('catalog', { name });
+  }
+
+  #inspect<Result>(subject: string, request: object): Promise<Result> {
+    return this.#link.send({ routine: 'inspect', request: { subject, ...request } });
+  }
+}
+
+function shownRowOf([row, sizes, slices]: SentActor): ShownRow {
+  return {
+    row: rowOf(row),
+    sizes: sizes.map(([name, size]) => [bytesOf(name), size]),
+    slices: slices.map(
+      ([entries, ...rest]): ShownSlice => [
+        entries.map(([key, value]) => [bytesOf(key), bytesOf(value)]),
+        ...rest,
+      ],
+    ),
+  };
+}
+
+function messageOf([number, body, error, ...retries]: ShownMessage): ShownMessage {
+  return [number, bytesOf(body), error && bytesOf(error), ...retries];
+}
