@@ -5,12 +5,18 @@ import { onRows, patient, Site } from './site.ts';
 const [few, many] = [50, 50_000];
 const nowMs = 2e12;
 
-/** Actors with keys and wakes in the future, the commits of retired writers, and the rows of other prefixes. */
+/** Actors with keys and wakes in the future, collections, messages and jobs, the commits of retired writers, and the rows of other prefixes. */
 const fill = (kind: number, home: number, from: number, to: number): string =>
   [
     `states SELECT 1, 1, 1, ${kind}, 0, n::text::bytea, '', repeat('x', 100)::bytea`,
     `keys SELECT ${nowMs + 60_000} + n, ${kind}, n::text::bytea, 'key', 'answer'`,
     `wakes SELECT ${nowMs + 60_000} + n, ${kind}, n::text::bytea`,
+    `collections SELECT -n, 9, ${kind}, nullif(n, 1)::text::bytea, 'one', '', 'z'`,
+    `entries SELECT -least(n, 9), ${kind}, n::text::bytea, ''`,
+    // All but the first few wait for one actor, and are stuck.
+    `messages SELECT -n, 0, ${kind}, lpad(n::text, 32, '0')::uuid, ''`,
+    `lanes SELECT -n, -n, (n > 9)::int * ${nowMs + 65_000}, 0, 1, ${kind}, lpad(n::text, 32, '0')::uuid, ${nowMs + 60_000} + n, least(n, 9)::text::bytea`,
+    `jobs SELECT -n, 0, ${kind}, least(n - 1, 2), n::text::bytea, '', ''`,
     `commits SELECT ${home}, 'gone' || n, 1, '', 0, NULL, now(), now()`,
     `kinds SELECT 'other', n, 10 + n`,
     `defaults SELECT 10 + n, 0, '', 1, ''`,
@@ -46,6 +52,14 @@ test.each(['without', 'with'])(
         { kind, turnMs: 500, ...request },
       ] as const;
     const wanted = [{ id: '9' }, { id: '9', key: 'key' }, { id: 'none' }, { id: 'none', key: 'key' }];
+    const span = { name: 'one', from: '2', to: '8', limit: 2, bytes: 99 };
+    const contents = [
+      { id: '9', spans: [span, { ...span, isReverse: true }] },
+      { id: '9', mail: 4 },
+    ];
+    const post = { id: '9', to: 'account', toId: '9', lane: '9'.padStart(32, '0'), body: [0, 5] };
+    const commit = (parts: object) =>
+      serve('commit', { version: 2, nowMs, changes: [change('9', 1)], ...parts });
     const change = (id: string, base: number, isRemoved = false) => ({
       id,
       base,
@@ -62,10 +76,31 @@ test.each(['without', 'with'])(
       register: serve('commit', { register: 'new' }),
       read: serve('read', { wanted, defaultsVersion: '' }),
       load: serve('load', { wanted, defaultsVersion: '' }),
+      contents: serve('load', { wanted: contents, nowMs, defaultsVersion: '' }),
+      entries: commit({
+        dropped: [{ id: '8' }],
+        written: [{ id: '9', name: 'one', entries: [{ key: '10' }, { key: '5', value: [0, 5] }] }],
+      }),
+      messages: commit({ taken: [{ id: '9', number: -9 }], sent: [post], jobs: [{ id: '9', body: [0, 5] }] }),
+      jobs: serve('jobs', { wantsWaiting: true, wanted: [-9], awaitedAfter: [-9] }),
+      relay: serve('commit', {
+        moves: {
+          numbers: true,
+          floor: 0,
+          relayed: -2,
+          mover: '',
+          settler: '',
+          nowMs,
+          settled: [{ ...post, job: -9 }],
+          forgotten: [-9],
+        },
+      }),
+      // It reads all lanes of a definition that it counts, and none of another.
+      measure: serve('measure', { names: [''], count: 9, bytes: 9 }),
       list: serve('list', { from: '9', until: '90' }),
       poll: serve('poll', {
         nowMs: nowMs + 60_003,
-        kinds: [{ kind, wakesFromMs: 0, keysFromMs: 0, yields: false }],
+        kinds: [{ kind, wakesFromMs: 0, lanesFromMs: 0, wantsJobs: true, keysFromMs: 0, yields: false }],
       }),
       commit: serve('commit', {
         version: 2,
@@ -93,6 +128,7 @@ test.each(['without', 'with'])(
       }
       return buffers;
     };
+    await server.sql(`INSERT INTO quorate.actor_outboxes VALUES (1, -2, -3, ${kind})`);
     await server.sql(fill(kind, home, 1, few), statistics === 'with' ? 'VACUUM ANALYZE' : 'SELECT');
     await count();
     const small = await count();
