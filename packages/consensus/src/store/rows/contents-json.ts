@@ -19,9 +19,6 @@ export class Values {
   }
 }
 
-/** Of the entries that a commit writes to one collection. Longer runs mostly share their pages. */
-const warmedEntriesMax = 16;
-
 export function bytea(bytes: string): string {
   return `\\x${Buffer.from(bytes, 'latin1').toString('hex')}`;
 }
@@ -80,10 +77,10 @@ export function encodePost(post: RowPost & { readonly id: string }, { placeOf }:
   return { ...post, id: bytea(id), toId: bytea(toId), sender: sender && bytea(sender), body: placeOf(body) };
 }
 
-/** What a warmer has to read in order to reach the pages of these entries. */
-export function pagesOf({ id, name, entries }: RowContents['written'][number]): object {
+/** What warmers have to read in order to reach the pages of these entries. It is encoded only if they are needed. */
+export function pagesOf({ id, name, entries }: RowContents['written'][number]): object[] {
   const spanOf = (from: string) => ({ name, from, to: `${from}\0`, isReverse: false, limit: 1, bytes: 1 });
-  return encodeWanted({ id, spans: entries.slice(0, warmedEntriesMax).map(([key]) => spanOf(key)) });
+  return entries.map(([key]) => ({ toJSON: () => encodeWanted({ id, spans: [spanOf(key)] }) }));
 }
 
 export function decodeContent(item: RowCollections | RowMail): RowCollections | RowMail {

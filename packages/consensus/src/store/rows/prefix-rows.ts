@@ -117,7 +117,7 @@ export class PrefixRows implements ActorRows {
     };
     // The load has read the pages of the actors and their keys.
     const wakes = request.wakes.map(({ id }) => ({ id, isWake: true }));
-    const pages = { kind: batch.kind, wanted: [...wakes, ...(batch.written ?? []).map(pagesOf)] };
+    const pages = { kind: batch.kind, wanted: [...wakes, ...(batch.written ?? []).flatMap(pagesOf)] };
     const lost = await this.#send<string[]>({
       routine: 'commit',
       request,

@@ -23,7 +23,7 @@ import { Steps } from './steps.ts';
 
 type Kind = typeof actorCommandKind;
 type JobCommand = Extract<ActorCommand | MailCommand, { 0: Kind['dropRelayed' | 'settleJob' | 'forgetJob'] }>;
-type JobQuery = Extract<ActorQuery, { 0: 'outbox' | 'awaited' | 'settler' | 'outboxCreatedAt' }>;
+type JobQuery = Extract<ActorQuery, { 0: 'outbox' | 'awaited' | 'settler' }>;
 
 export interface JobOutboxParts {
   readonly host: RowHost;
@@ -45,7 +45,7 @@ export class JobOutbox {
   readonly #parts: JobOutboxParts;
   readonly #steps: Steps;
   readonly #moves = new Map<Request<void>, JobMoves>();
-  readonly #lookups = new Map<Request<[JobRow | null, JobsReading]>, number>();
+  readonly #lookups = new Map<Request<[JobRow | null, settler: string]>, number>();
   /** These two wait until there is something to answer. The second has the number after which it looks. */
   readonly #forWaiting = new Map<Request<OutboxPage>, null>();
   readonly #forAwaited = new Map<Request<AwaitedPage>, number>();
@@ -77,13 +77,7 @@ export class JobOutbox {
   async query(query: JobQuery, deadlineMs: number, signal: AbortSignal | undefined): Promise<unknown> {
     if (query[0] === 'outbox') return this.#wait(this.#forWaiting, null, deadlineMs, signal);
     if (query[0] === 'awaited') return this.#wait(this.#forAwaited, query[1], deadlineMs, signal);
-    const [job, { createdAtMs, settler }] = await this.#wait(
-      this.#lookups,
-      query[1] ?? 0,
-      deadlineMs,
-      signal,
-    );
-    if (query[0] === 'outboxCreatedAt') return createdAtMs;
+    const [job, settler] = await this.#wait(this.#lookups, query[1], deadlineMs, signal);
     return job && (settler === this.#ownMover ? '' : settler);
   }
 
@@ -177,7 +171,7 @@ export class JobOutbox {
     const { createdAtMs, settler, waiting } = reading;
     this.#hasNew ||= reading.hasNew;
     this.#relayed = reading.relayed;
-    for (const [at, job] of reading.found.entries()) lookups[at]?.[0].resolve([job, reading]);
+    for (const [at, job] of reading.found.entries()) lookups[at]?.[0].resolve([job, settler]);
     for (const [at, numbers] of reading.awaited.entries())
       if (numbers.length > 0) forAwaited[at]?.[0].resolve([createdAtMs, numbers, settler]);
     // Whoever has numbered the first job relays it at once. The last relay would learn of it only from its next poll.

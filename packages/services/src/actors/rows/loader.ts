@@ -70,8 +70,7 @@ export class Loader {
       if (!ids.has(id)) {
         ids.add(id);
         items.push([need, { id }]);
-        if (hasCollections && turnMs !== undefined)
-          items.push([need, { id, spans: this.#missesOf(need)?.spans ?? [] }]);
+        if (hasCollections) items.push([need, { id, spans: this.#missesOf(need)?.spans ?? [] }]);
       }
       if (need.key !== undefined) items.push([need, { id, key: textKey(need.key) }]);
       else if (need.hasMail) items.push([need, { id, mail }]);

@@ -126,7 +126,6 @@ export class RowGroup implements RowKind, Polled {
     if (query[0] === 'get' && query[4]) return this.#defaults.add(null, { deadlineMs, signal });
     switch (query[0]) {
       case 'outbox':
-      case 'outboxCreatedAt':
       case 'awaited':
       case 'settler':
         return this.outbox.query(query, deadlineMs, signal);

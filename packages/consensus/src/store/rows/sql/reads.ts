@@ -6,13 +6,16 @@ const actorBytes = 'octet_length(a.state) + octet_length(a.timers)';
 
 export const reads = `
 -- Answers for the first of the wanted items, and at least for three, which one call may need.
-CREATE FUNCTION ${s}.actor_read_1(request jsonb) RETURNS json LANGUAGE plpgsql STABLE AS $$
+CREATE FUNCTION ${s}.actor_read_1(request jsonb, turns jsonb DEFAULT '[]') RETURNS json LANGUAGE plpgsql STABLE AS $$
 DECLARE
   k int := request->>'kind'; wanted record; item json; size int; items json[] := '{}'; room int := ${4 * 2 ** 20};
   defaults_version text; defaults json;
 BEGIN
   FOR wanted IN SELECT * FROM jsonb_to_recordset(request->'wanted') w (id bytea, key bytea, spans jsonb, mail int) LOOP
-    IF wanted.spans IS NOT NULL OR wanted.mail IS NOT NULL THEN
+    -- An instance that waits for its turn asks often, and has no use for messages.
+    IF wanted.mail IS NOT NULL AND turns @> jsonb_build_array(jsonb_build_array(encode(wanted.id, 'base64'), false)) THEN
+      item := NULL; size := 0;
+    ELSIF wanted.spans IS NOT NULL OR wanted.mail IS NOT NULL THEN
       item := CASE WHEN wanted.mail IS NULL THEN ${s}.actor_read_spans_1(k, wanted.id, wanted.spans)
         ELSE ${s}.actor_read_mail_1(k, wanted.id, wanted.mail, (request->>'nowMs')::bigint) END;
       size := pg_column_size(item);

@@ -50,7 +50,7 @@ BEGIN
     WHEN 'load' THEN
       -- The turns come first, so that the read sees the commit that has passed one on.
       result := ${s}.actor_turns_1(me, request);
-      result := json_build_array(result, ${s}.actor_read_1(request));
+      result := json_build_array(result, ${s}.actor_read_1(request, result::jsonb));
     WHEN 'read' THEN result := ${s}.actor_read_1(request);
     WHEN 'list' THEN result := ${s}.actor_list_1(request);
     WHEN 'jobs' THEN result := ${s}.actor_read_jobs_1(request);
