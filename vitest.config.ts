@@ -56,14 +56,16 @@ function filteredOut(): string[] {
 
 /** Files that replace modules or their exports, or name them by URL, need the sources and a process of their own. */
 const mockingFiles = filesWhere((text) =>
-  /take-out\.ts|\bvi\.(mock|doMock|resetModules)|import \* as (\w+)[\s\S]*spyOn\(\2,|URL\(.*\/src\//.test(
+  /\bprepare\b.*take-out\.ts|\bvi\.(mock|doMock|resetModules)|import \* as (\w+)[\s\S]*spyOn\(\2,|URL\(.*\/src\//.test(
     text,
   ),
 );
 
 /** Files that replace methods or globals, or measure the heap, cannot share a process with others either. */
 const isolatedFiles = filesWhere((text) =>
-  /uncaught-errors\.ts|\bvi\.(?!fn\b)|memoryUsage|expose.gc|mock\.timers|process\.(on|chdir)/.test(text),
+  /(take-out|uncaught-errors)\.ts|\bvi\.(?!fn\b)|memoryUsage|expose.gc|mock\.timers|process\.(on|chdir)/.test(
+    text,
+  ),
 );
 
 const waitingFiles = [
@@ -77,7 +79,9 @@ const simulatedFiles = [
   'packages/bench/test/study/papers.threads.test.ts',
 ];
 
-const isInCi = process.argv.includes('--mode=ci');
+/** `.ci/run` sets the variable for the tests that need another mode. */
+// biome-ignore lint/suspicious/noUndeclaredEnvVars: Turborepo runs no tests
+const isInCi = process.argv.includes('--mode=ci') || process.env['QUORATE_TEST_MODE'] === 'ci';
 
 /** Tells tests to repeat less. The projects do not inherit `--mode`. */
 const testMode = { QUORATE_TEST_MODE: isInCi ? 'ci' : '' };
@@ -130,13 +134,13 @@ function onSources(
   name: string,
   { include, exclude, isolate }: { include: string[]; exclude: string[]; isolate: boolean },
 ): TestProjectInlineConfiguration {
-  const resolution =
-    isInCi && name !== 'mocking'
-      ? { plugins: [builtSources] }
-      : {
-          resolve: { conditions: sources },
-          ssr: { resolve: { conditions: sources, externalConditions: sources } },
-        };
+  const isOnBuild = isInCi && name !== 'mocking';
+  const resolution = isOnBuild
+    ? { plugins: [builtSources] }
+    : {
+        resolve: { conditions: sources },
+        ssr: { resolve: { conditions: sources, externalConditions: sources } },
+      };
   return {
     ...resolution,
     test: {
@@ -150,7 +154,7 @@ function onSources(
       ],
       isolate,
       execArgv,
-      env: testMode,
+      env: { ...testMode, QUORATE_TEST_CODE: isOnBuild ? 'build' : 'sources' },
       // Transforming the sources takes longer than most files, so a later run reuses the result.
       experimental: { fsModuleCache: true },
       setupFiles,

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The build scripts, with the real turbo, compiler and bundler, on a workspace of a few lines. */
 import {
   cpSync,

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Every kind of module is found as TypeScript when its URL names the compiled file, under vitest and under tsx. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -46,7 +46,9 @@ test('the simulation runs it under its name', async () => {
 });
 
 // The example's own test runs the whole suite on the same sources.
-test("the suite passes, and catches the guide's mistake with the guide's words", async () => {
+test("the suite passes, and catches the guide's mistake with the guide's words", {
+  tags: ['nightly'],
+}, async () => {
   const suite = () => project.node('--test-name-pattern=before a majority has it', 'dist/conformance.js');
   expect(await suite()).toContainEqual(expect.stringMatching(/ pass 1$/));
   const [mistake = '', improvement = ''] = guideBlocks('diff');

@@ -53,7 +53,9 @@ test('its documents and its code refer only to files that it contains', () => {
   expect(brokenReferences(installed, filesIn(installed))).toEqual([]);
 });
 
-test('so do those of each package of the workspace, when it is packed alone', async () => {
+test('so do those of each package of the workspace, when it is packed alone', {
+  tags: ['nightly'],
+}, async () => {
   const { stdout } = await new App(root).run('npm', 'pack', '--workspaces', '--dry-run', '--json');
   const tarballs: { name: string; files: { path: string }[] }[] = JSON.parse(stdout);
   const broken = workspacePackages().flatMap(({ folder, manifest }) => {
@@ -68,23 +70,27 @@ test('the examples of the README run beside each other', async () => {
   await runsBothExamplesOfReadme(new App(join(app.folder, 'readme')));
 });
 
-test.each(['chat', 'auction'])('a copy of the example %s serves its page from the sources', async (name) => {
-  const copy = new App(join(app.folder, `copied-${name}`));
-  copy.write('package.json', { type: 'module' });
-  cpSync(join(installed, 'examples'), join(copy.folder, 'examples'), { recursive: true });
-  mkdirSync(join(copy.folder, 'node_modules'));
-  symlinkSync(join(root, 'node_modules/tsx'), join(copy.folder, 'node_modules/tsx'));
-  const args = ['--import=tsx', `examples/${name}/main.ts`, './data', '0'];
-  const server = spawn(process.execPath, args, { cwd: copy.folder, stdio: ['ignore', 'pipe', 'inherit'] });
-  const closed = once(server, 'close');
-  onTestFinished(async () => {
-    server.kill('SIGKILL');
-    await closed;
-  });
-  const { value: url } = await createInterface(server.stdout)[Symbol.asyncIterator]().next();
-  const page = readFileSync(join(root, 'examples', name, 'page.html'), 'utf8');
-  expect(await (await fetch(url)).text()).toBe(page);
-});
+test.each(['chat', 'auction'])(
+  'a copy of the example %s serves its page from the sources',
+  { tags: ['nightly'] },
+  async (name) => {
+    const copy = new App(join(app.folder, `copied-${name}`));
+    copy.write('package.json', { type: 'module' });
+    cpSync(join(installed, 'examples'), join(copy.folder, 'examples'), { recursive: true });
+    mkdirSync(join(copy.folder, 'node_modules'));
+    symlinkSync(join(root, 'node_modules/tsx'), join(copy.folder, 'node_modules/tsx'));
+    const args = ['--import=tsx', `examples/${name}/main.ts`, './data', '0'];
+    const server = spawn(process.execPath, args, { cwd: copy.folder, stdio: ['ignore', 'pipe', 'inherit'] });
+    const closed = once(server, 'close');
+    onTestFinished(async () => {
+      server.kill('SIGKILL');
+      await closed;
+    });
+    const { value: url } = await createInterface(server.stdout)[Symbol.asyncIterator]().next();
+    const page = readFileSync(join(root, 'examples', name, 'page.html'), 'utf8');
+    expect(await (await fetch(url)).text()).toBe(page);
+  },
+);
 
 test('its command serves a directory with the services, and stops at SIGTERM', async () => {
   app.write('quorate.json', { nodes: 1, storage: { directory: './served' }, kv: { lostAfterMs: 5_000 } });
@@ -120,7 +126,9 @@ test('it holds SQLite, which runs without its package, also in a side thread', a
   expect(await app.node('--input-type=module', '--eval', source)).toEqual(['42']);
 });
 
-test('its types need no DOM, and an app that is compiled to CommonJS runs', async () => {
+test('its types need no DOM, and an app that is compiled to CommonJS runs', {
+  tags: ['nightly'],
+}, async () => {
   await runsMain(app, [await compile(app, { compiler: tsc, type: 'commonjs', module: 'nodenext' })]);
 });
 
@@ -133,11 +141,13 @@ test('a CommonJS module can require it while another module is being imported', 
   expect(await app.node('--input-type=module', '--eval', source)).toEqual(['function']);
 });
 
-test('a bundle that leaves it out runs', async () => {
+test('a bundle that leaves it out runs', { tags: ['nightly'] }, async () => {
   await runsMain(app, [await bundleWithEsbuild(app, 'esm', '--external:quorate')]);
 });
 
-test('an actor hears from its task in an app that is bundled as the guide on frameworks says', async () => {
+test('an actor hears from its task in an app that is bundled as the guide on frameworks says', {
+  tags: ['nightly'],
+}, async () => {
   for (const [name, code] of pageFiles()) if (/^(actors|lib)\//.test(name)) app.write(name, code);
   const source = `
     import { getQuorate } from './lib/quorate.ts';
@@ -152,7 +162,7 @@ test('an actor hears from its task in an app that is bundled as the guide on fra
   expect(await app.node('out/sign-up.mjs')).toEqual(['Welcome, Ann']);
 });
 
-test('a bundle that holds it names the setting', async () => {
+test('a bundle that holds it names the setting', { tags: ['nightly'] }, async () => {
   await failsNamingTheSetting(app, await bundleWithEsbuild(app, 'esm'));
   await failsNamingTheSetting(app, await bundleWithEsbuild(app, 'cjs'));
   await failsNamingTheSetting(app, await bundleWithVite(app, { noExternal: true }));

@@ -36,6 +36,7 @@ describe.runIf(process.platform === 'linux')('the parts of CI', () => {
     expect(listed('nightly').map((line) => /--tags-filter=(\w+)/.exec(line)?.[1])).toEqual([
       'nightly',
       'long',
+      'nightly',
     ]);
   });
 

@@ -44,7 +44,9 @@ test('in one process, an auction closes despite a kill, and the page shows its w
   expect(await restarted.end('SIGTERM')).toBe(0);
 });
 
-test('on three members, visitors of two see the bids of each other, also after the third is killed', async () => {
+test('on three members, visitors of two see the bids of each other, also after the third is killed', {
+  tags: ['nightly'],
+}, async () => {
   const env = {
     NODES: JSON.stringify(await freeAddresses(['a', 'b', 'c'])),
     QUORATE_SECRET: `quorate-secret-${randomBytes(32).toString('base64url')}`,

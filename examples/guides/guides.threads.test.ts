@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The code of the guides prints what its comments say. */
 import { expect, test } from 'vitest';
 import { runExample } from '../run-example.ts';

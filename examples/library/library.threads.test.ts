@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The programs of the guide to durable actors. */
 import { expect, test } from 'vitest';
 import { commentedOutput, runExample, temporaryDirectory } from '../run-example.ts';

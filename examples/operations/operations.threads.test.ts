@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The cluster goes on through everything that is done to it, and what was put aside is still there. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';

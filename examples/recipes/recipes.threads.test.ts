@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Runs the programs of docs/guides/recipes.md in virtual time. */
 import {
   collection,

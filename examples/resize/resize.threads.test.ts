@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The program that resizes a folder, with a damaged image and with Ctrl-C. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

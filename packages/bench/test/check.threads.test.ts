@@ -95,7 +95,9 @@ describe('quorate-bench check', () => {
     expect(stderr).toContain('bell\\u0007.jsonl: line 1');
   });
 
-  test('gives a hundred generated histories their verdicts in under ten seconds', () => {
+  test('gives a hundred generated histories their verdicts in under ten seconds', {
+    tags: ['nightly'],
+  }, () => {
     const verdicts = generatedHistories().map(({ name, model, text, falseLine }) => ({
       file: fileOf(`${name}.jsonl`, text),
       model,
@@ -142,7 +144,7 @@ describe('quorate-bench check', () => {
     expect(empty).not.toHaveProperty('linearizable');
   });
 
-  test('counts the events of an array, which may stand on one line', () => {
+  test('counts the events of an array, which may stand on one line', { tags: ['nightly'] }, () => {
     const array = fileOf(
       'array.json',
       '[{"process":0,"type":"invoke","f":"read"},{"process":0,"type":"done"}]',
@@ -152,7 +154,7 @@ describe('quorate-bench check', () => {
     expect(stderr).toBe(`${array}: event 2: "type" must be one of invoke, ok, fail, info, is "done"\n`);
   });
 
-  test('gives up a search after the time that it is given', () => {
+  test('gives up a search after the time that it is given', { tags: ['nightly'] }, () => {
     const { status, stdout } = run('check', hardFile(), '--model', 'cas-register', '--timeout', '100ms');
     expect(status).toBe(1);
     expect(stdout).toMatch(
@@ -160,7 +162,7 @@ describe('quorate-bench check', () => {
     );
   });
 
-  test('says how to give it more memory when a history needs that', () => {
+  test('says how to give it more memory when a history needs that', { tags: ['nightly'] }, () => {
     const append = (at: number) =>
       `{"process":${at},"type":"invoke","f":"append","value":"${at}${'v'.repeat(10_000)}"}`;
     const large = fileOf('large.jsonl', ...Array.from({ length: 6_000 }, (_, at) => append(at)));
@@ -170,7 +172,9 @@ describe('quorate-bench check', () => {
     expect(stderr).toMatch(/^quorate-bench: [^\n]*large.jsonl[^\n]*--max-old-space-size=8192[^\n]*\n$/);
   });
 
-  test('ends at once when it is interrupted, and what was found by then is printed', async () => {
+  test('ends at once when it is interrupted, and what was found by then is printed', {
+    tags: ['nightly'],
+  }, async () => {
     const good = registerFile;
     const checking = spawn(process.execPath, [cli, 'check', good, hardFile(), '--model', 'cas-register']);
     const ended = once(checking, 'exit');
@@ -206,7 +210,7 @@ describe('quorate-bench check', () => {
 });
 
 describe('quorate-bench', () => {
-  test('says its version and lists its subcommands', () => {
+  test('says its version and lists its subcommands', { tags: ['nightly'] }, () => {
     const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
     expect(execFileSync(process.execPath, [cli, '--version'], { encoding: 'utf8' })).toBe(`${version}\n`);
     const { status, stdout } = run('--help');

@@ -38,7 +38,7 @@ const readJson = (name: string): BenchResult => JSON.parse(readFileSync(path(nam
 const clusterDirectories = (): string[] =>
   readdirSync(directory).filter((name) => name.startsWith('quorate-'));
 
-test('members in processes of their own survive SIGKILL and a partition', () => {
+test('members in processes of their own survive SIGKILL and a partition', { tags: ['nightly'] }, () => {
   const load = [
     '--algorithm',
     'raft',
@@ -194,7 +194,9 @@ describe('both algorithms, on a disk, with their leader killed', () => {
   });
 });
 
-test('what cannot be judged is not called good, and the figures say that nothing was recorded', () => {
+test('what cannot be judged is not called good, and the figures say that nothing was recorded', {
+  tags: ['nightly'],
+}, () => {
   const args = ['--algorithm', 'raft', '--storage', 'memory', '--clients', '4', ...brief];
   const weak = run('run', ...args, '--consistency', 'eventual', '--json', path('weak.json'));
   expect(weak.status).toBe(0);

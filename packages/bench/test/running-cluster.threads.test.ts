@@ -54,7 +54,9 @@ async function startLoad(duration: string) {
   return bench;
 }
 
-test('Ctrl-C shows the result so far, and keys of a killed run are reported but kept', async () => {
+test('Ctrl-C shows the result so far, and keys of a killed run are reported but kept', {
+  tags: ['nightly'],
+}, async () => {
   await kv.put('quorate-bench/killed/k0', '', patient);
   const { child, ended } = await startLoad('1m --repeat 2');
   child.kill('SIGINT');
@@ -66,7 +68,7 @@ test('Ctrl-C shows the result so far, and keys of a killed run are reported but 
   await kv.delete('quorate-bench/killed/k0', patient);
 });
 
-test('SIGTERM removes the keys', async () => {
+test('SIGTERM removes the keys', { tags: ['nightly'] }, async () => {
   const { child, ended } = await startLoad('1m');
   child.kill('SIGTERM');
   expect((await ended).exit).toMatchObject({ status: 143, stderr: '' });

@@ -82,6 +82,7 @@ test(
 
 test(
   '--machines simulates members on several machines, and takes no option of the other seeds',
+  { tags: ['nightly'] },
   () => {
     const asked = ['sim', '--machines', '--algorithm', 'multi-paxos', '--seeds', '1', '--seed', '3'];
     const { status, stdout } = bench(asked);

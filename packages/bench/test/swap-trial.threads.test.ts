@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Everything that the bench can run passes the trial before a swap, also with a bug that breaks only safety. */
 import { pathToFileURL } from 'node:url';
 import { Cluster, defaultTuning } from '@quorate/consensus';

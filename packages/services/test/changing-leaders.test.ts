@@ -8,6 +8,7 @@ import { Database } from '@quorate/consensus/sql';
 import { databaseService } from '@quorate/consensus/sql/internal';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { defineTask, Jobs, Kv, Locks } from '../src/index.ts';
 import { builtInServices, simulatedWorkerModules } from '../src/internal.ts';
 
@@ -136,7 +137,7 @@ const operations: Record<string, (site: Site) => Promise<void>> = {
 };
 
 for (const [title, operation] of Object.entries(operations))
-  test.for(['raft', 'multi-paxos'])(`%s: ${title}`, async (algorithm) => {
+  test.for(oneInCi(['raft', 'multi-paxos'], 1))(`%s: ${title}`, async (algorithm) => {
     const world = new World({ seed: 1 });
     await world
       .complete(title, startSite(world, algorithm).then(operation), 200_000)

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Quorate among the tools of an app: Fastify, watchers, compilers and other runtimes. */
 import { mkdtempSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

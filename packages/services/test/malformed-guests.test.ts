@@ -27,6 +27,7 @@ import { FrameReader } from '../../core/src/socket/frame-reader.ts';
 import { encodeHello, type Hello } from '../../core/src/socket/hello.ts';
 import { kinds } from '../../core/src/wire/envelope.ts';
 import { encodeControlFrame, frameBytesMax, frameTypeOf, frameTypes } from '../../core/src/wire/frame.ts';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { MemoryStream } from '../../core/test/socket/memory-stream.ts';
 import { misshapen, mutated } from '../../core/test/wire/fuzzing.ts';
 import { WorkloadRun } from '../../simulation/src/workload/workload-run.ts';
@@ -217,7 +218,7 @@ function damaged(hello: Uint8Array, envelope: Envelope, random: Random): readonl
   }
 }
 
-test.each(['raft', 'multi-paxos'])(
+test.each(oneInCi(['raft', 'multi-paxos']))(
   '%s: 2,000 mutations of handshakes, frames and messages fail no replica and no actor',
   (algorithm) =>
     withGuests(algorithm, async (cluster, guests) => {

@@ -3,6 +3,7 @@
 import type { StateMachineDefinition } from '@quorate/consensus';
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { ServiceGroup } from '../src/client/service-group.ts';
 import { canBeBatched, needsSecondBatch } from '../src/command-batch.ts';
 import { Kv, Locks, servicesGroupName } from '../src/index.ts';
@@ -83,7 +84,7 @@ async function clientOf(cluster: WorkloadCluster, version: number, name: string)
   return { group, kv: await Kv.open(client, patient) };
 }
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos'], 1))('%s', (algorithm) => {
   const options = { algorithm, seed: 1, faults: false };
 
   test('a new command reaches no replica until every member has it, while the others are served throughout', async () => {

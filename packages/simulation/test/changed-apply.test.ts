@@ -1,6 +1,7 @@
 // @module-tag slow
 /** Nodes are killed, and started with another `apply` under the same version. */
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { a, b, type Code, c, names, restartableCluster } from './restartable-cluster.ts';
 
 const changed = expect.objectContaining({
@@ -13,7 +14,7 @@ const tenfoldAt =
   (command, { position }) =>
     position === at ? tenfold(command) : command;
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos']))('%s', (algorithm) => {
   test.each(['results', 'digest'] as const)(
     'a change that shows in the %s lets no node serve, and the old code finds 1,550',
     async (shows) => {

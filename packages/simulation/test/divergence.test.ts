@@ -12,6 +12,7 @@ import {
 import { loadProtocol } from '@quorate/consensus/internal';
 import { hasCode, messageOf, type NodeId, type Random, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { calmNetwork } from '../src/cluster/circumstances.ts';
 import { SimulatedCluster } from '../src/cluster/simulated-cluster.ts';
 import { Trace } from '../src/cluster/trace.ts';
@@ -182,7 +183,7 @@ async function run(
 
 const diverged = expect.objectContaining({ code: 'ERR_STATE_DIVERGED' });
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos'], 1))('%s', (algorithm) => {
   const everywhere: readonly (readonly [string, MachineIn])[] = [
     ['returns the wall clock', ({ wallMs }) => summing(() => wallMs())],
     ['returns a random number', ({ random }) => summing(() => random.next())],

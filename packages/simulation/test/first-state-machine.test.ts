@@ -3,13 +3,14 @@
 import { algorithms, defineStateMachine } from '@quorate/consensus';
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { first, releaseOf, second } from './journal-versions.ts';
 import { patient, playInside } from './placed-workloads.ts';
 import { clientWith, failureOf, redeploy, roll, rowsOf } from './upgrade-workloads.ts';
 
 const brief = { timeoutMs: 3_000 };
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   const options = { algorithm, seed: 1 };
 
   test.each([

@@ -3,6 +3,7 @@
 import { algorithms } from '@quorate/consensus';
 import { errorToData, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { Operator } from '../src/seeds/operator.ts';
 import type { ClusterSimulationOptions } from '../src/workload/options.ts';
 import type { WorkloadClient } from '../src/workload/workload-client.ts';
@@ -49,7 +50,7 @@ async function createAndWrite(client: WorkloadClient, { random }: WorkloadCluste
   return acknowledged;
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   test.each(upTo(Number(process.env['GROUP_SEEDS'] ?? 3)))(
     'seed %i: no group and no command is lost',
     (seed) =>

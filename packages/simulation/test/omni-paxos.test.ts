@@ -1,6 +1,7 @@
 /** @module-tag slow */
 import { conformanceCases, ProtocolCluster } from '@quorate/consensus/conformance';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import omniPaxos from '../src/omni-paxos/omni-paxos.ts';
 
 const electionTimeoutMs = 150;
@@ -44,7 +45,7 @@ describe('conformance', () => {
   for (const { name, run } of conformanceCases(omniPaxos, { seeds: 5 })) test(name, run);
 });
 
-describe.each([1, 2, 3])('partial connectivity, seed %i', (seed) => {
+describe.each(oneInCi([1, 2, 3]))('partial connectivity, seed %i', (seed) => {
   test('quorum loss: the only server that reaches a majority leads within four timeouts', () => {
     const cluster = ledByA(5, seed);
     connectOnly(cluster, 'b', 'acde');

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The simulation runs a protocol of your own, given by the path or URL of its module. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -3,6 +3,7 @@
 import { algorithms } from '@quorate/consensus';
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import type { WorkloadCluster } from '../src/workload/workload-cluster.ts';
 import {
   holdersOf,
@@ -29,7 +30,7 @@ async function silentOf(cluster: WorkloadCluster, atLeastMs = 1): Promise<string
     .join('');
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   const play = async (workload: Workload, nodes = 5) => {
     await playInside({ algorithm, seed: 1, nodes }, workload);
   };

@@ -1,6 +1,7 @@
 // @module-tag slow
 /** Where several guards protect against the same fault, taking out a single one changes nothing. */
 import { afterEach, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { plantedGuards } from './guards/planted-guards.ts';
 import { plantOf, prepare, putAllBack, takeOut } from './guards/take-out.ts';
 
@@ -13,7 +14,9 @@ afterEach(putAllBack);
 const singles = plantedGuards
   .filter(({ standsBehindOthers }) => standsBehindOthers)
   .flatMap(({ scenario, protocols, removals }) =>
-    protocols.flatMap((protocol) => removals.map((removal) => [scenario, protocol, removal] as const)),
+    removals.flatMap((removal, at) =>
+      oneInCi(protocols, at).map((protocol) => [scenario, protocol, removal] as const),
+    ),
   );
 
 test.each(singles)('%s under %s: one of the guards that stand behind each other', async (...single) => {

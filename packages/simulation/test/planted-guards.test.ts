@@ -1,6 +1,7 @@
 // @module-tag slow
 /** Takes out each guard that a scenario is about: the scenario must fail. */
 import { afterEach, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { plantedGuards } from './guards/planted-guards.ts';
 import { plantOf, prepare, putAllBack, takeOut } from './guards/take-out.ts';
 
@@ -10,8 +11,8 @@ const { firstDifference, playTranscript } = await import('../src/scenario/play.t
 
 afterEach(putAllBack);
 
-const cases = plantedGuards.flatMap((guard) =>
-  guard.protocols.map((protocol) => [guard.scenario, protocol, guard.guard, guard] as const),
+const cases = plantedGuards.flatMap((guard, at) =>
+  oneInCi(guard.protocols, at).map((protocol) => [guard.scenario, protocol, guard.guard, guard] as const),
 );
 
 test.each(cases)('%s under %s goes red: %s', async (scenario, protocol, _, { removals, red }) => {

@@ -2,6 +2,7 @@
 /** A release whose `snapshot` omits a field loses nothing in the simulation, and does when snapshots are not tried. */
 import { algorithms, defineStateMachine } from '@quorate/consensus';
 import { afterEach, describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { noSnapshotTrial } from './guards/storage.ts';
 import { putAllBack, takeOut } from './guards/take-out.ts';
 import { first, type Journal, type Query, type Row } from './journal-versions.ts';
@@ -58,7 +59,7 @@ function upgrade(algorithm: string): Promise<void> {
   });
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   const cases = [
     { name: 'compaction', run: compaction, red: /acknowledged rows|ERR_STATE_DIVERGED/ },
     { name: 'an upgrade', run: upgrade, red: /the upgrade/ },

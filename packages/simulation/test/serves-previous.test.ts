@@ -3,6 +3,7 @@
 import { algorithms, consistencies, defineStateMachine } from '@quorate/consensus';
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import type { WorkloadCluster } from '../src/workload/workload-cluster.ts';
 import { first, releaseOf, second, third } from './journal-versions.ts';
 import { patient, upTo } from './placed-workloads.ts';
@@ -26,7 +27,7 @@ function clientUnder(cluster: WorkloadCluster, journal: typeof first, version: n
   return cluster.addClient<typeof first>(name);
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms, 1))('%s', (algorithm) => {
   const options = { algorithm, seed: 1 };
 
   test('calls under the previous version succeed before, during and after the upgrade, each exactly once', () =>

@@ -6,6 +6,7 @@ import { defaultTuning } from '@quorate/consensus';
 import { loadProtocol } from '@quorate/consensus/internal';
 import { type NodeId, seededRandom } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { calmNetwork } from '../src/cluster/circumstances.ts';
 import registers from '../src/cluster/registers.ts';
 import { SimulatedCluster } from '../src/cluster/simulated-cluster.ts';
@@ -38,7 +39,7 @@ function startCluster(algorithm: string): { readonly time: VirtualTime; readonly
   return { time, cluster };
 }
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos']))('%s', (algorithm) => {
   test('sessions that are closed are forgotten by all replicas, whoever crashes and restarts', async () => {
     const { time, cluster } = startCluster(algorithm);
     const client = await cluster.addClient('client-1' as NodeId);

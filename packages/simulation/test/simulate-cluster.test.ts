@@ -2,6 +2,7 @@
 /** `simulateCluster`: runs repeat, faults have their effect, and what goes wrong is reported. */
 import { algorithms, raft } from '@quorate/consensus';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '../src/index.ts';
 import { timedCounter as counter } from './timed-counter.ts';
 
@@ -24,7 +25,7 @@ async function count(cluster: Counters): Promise<void> {
 
 afterEach(() => vi.restoreAllMocks());
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   test('a seed gives the same run again, and another seed another', async () => {
     const run = (seed: number) => simulateCluster({ ...machines, algorithm, seed }, count);
     const first = await run(1);

@@ -2,6 +2,7 @@
 /** Reads that all members share are as linearizable as those of the leader. */
 import { defineStateMachine } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { simulateCluster } from '../src/index.ts';
 
 /** A counter, and how many queries each of its instances has answered. */
@@ -45,17 +46,20 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     });
   });
 
-  test.each([1, 2, 3])('under the faults of seed %i they see what another client was told', async (seed) => {
-    await simulateCluster({ algorithm, seed, stateMachine: counter().stateMachine }, async (cluster) => {
-      const reader = cluster.addClient('reader');
-      for (let round = 0; round < 20; round++) {
-        const count = await cluster.propose(null, patient);
-        const seen = await Promise.all([0, 1, 2].map(() => reader.query(null, spread)));
-        expect(seen).toEqual([count, count, count]);
-        await cluster.sleep(300);
-      }
-    });
-  });
+  test.each(oneInCi([1, 2, 3]))(
+    'under the faults of seed %i they see what another client was told',
+    async (seed) => {
+      await simulateCluster({ algorithm, seed, stateMachine: counter().stateMachine }, async (cluster) => {
+        const reader = cluster.addClient('reader');
+        for (let round = 0; round < 20; round++) {
+          const count = await cluster.propose(null, patient);
+          const seen = await Promise.all([0, 1, 2].map(() => reader.query(null, spread)));
+          expect(seen).toEqual([count, count, count]);
+          await cluster.sleep(300);
+        }
+      });
+    },
+  );
 });
 
 test.each([{ node: 'a' }, { wait: true }, { spread: 1 as unknown as boolean }])(

@@ -2,6 +2,7 @@
 /** The ways out when a replay does not match its mark: the repair of a minority, and `acceptReplayedState`. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { a, b, type Code, c, names, restartableCluster } from './restartable-cluster.ts';
 
 const tenfold = (command: number): number => 10 * command;
@@ -10,7 +11,7 @@ const byNode: NonNullable<Code['adds']> = (command, { node, position }) =>
   position > 10 ? command : command * (names.indexOf(node) + 2);
 const accept = { acceptReplayedState: true };
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos']))('%s', (algorithm) => {
   /** All nodes have marked ten commands that add 1, and are down. */
   async function crashed(code: Code = {}, seed = 1) {
     const run = restartableCluster(algorithm, { seed });
@@ -84,7 +85,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await expectSound(run, { adds: (command, { position }) => (position > 10 ? 1 : tenfold(command)) }, 100);
   });
 
-  test.each([1, 2, 3])('replays that all differ end in one state (seed %i)', async (seed) => {
+  test.each(oneInCi([1, 2, 3]))('replays that all differ end in one state (seed %i)', async (seed) => {
     const run = await crashed({}, seed);
     await run.start({ adds: byNode, ...accept });
     await run.add(1, 1);

@@ -3,6 +3,7 @@
 import { algorithms, consistencies } from '@quorate/consensus';
 import { errorToData, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import type { WorkloadCluster } from '../src/workload/workload-cluster.ts';
 import { first, releaseOf, second, third } from './journal-versions.ts';
 import { patient, upTo } from './placed-workloads.ts';
@@ -44,7 +45,7 @@ async function use(cluster: WorkloadCluster, journal: typeof first, isOver: () =
   return outcomes;
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms, 1))('%s', (algorithm) => {
   test.each(upTo(Number(process.env['UPGRADE_SEEDS'] ?? 2)))(
     'seed %i: apps of three versions are served under their own, while the members are deployed one by one',
     (seed) =>

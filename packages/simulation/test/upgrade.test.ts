@@ -3,6 +3,7 @@
 import { algorithms, consistencies, defineStateMachine } from '@quorate/consensus';
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { first, releaseOf, second, third } from './journal-versions.ts';
 import { patient, playInside } from './placed-workloads.ts';
 import {
@@ -18,7 +19,7 @@ import {
 
 const brief = { timeoutMs: 3_000 };
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   const options = { algorithm, seed: 1 };
 
   test('members are deployed one by one: the old app is served until the last, and the new one from then on', () =>

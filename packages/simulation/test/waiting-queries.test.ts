@@ -2,6 +2,7 @@
 /** Queries that wait, and state machines that are woken, on a whole cluster. */
 import { defineStateMachine, NotYet } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { simulateCluster } from '../src/index.ts';
 
 /** A command sets the alarm so many milliseconds ahead; a query waits until it has rung so often. */
@@ -31,7 +32,7 @@ function alarm() {
   return { seen, options: { seed: 1, faults: false, stateMachine } };
 }
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos'], 1))('%s', (algorithm) => {
   test('a minute of waiting asks every ten seconds, and ends on time without a command', async () => {
     const { seen, options } = alarm();
     await simulateCluster({ ...options, algorithm }, async (cluster) => {

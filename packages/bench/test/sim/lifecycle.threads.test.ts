@@ -2,6 +2,7 @@
 /** Fixed seeds of `sim --lifecycle`. Each has its plan, so that a new feature of the simulation does not change it. */
 
 import { afterAll, describe, expect, test } from 'vitest';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import type { Plan } from '../../dist/sim/lifecycle/plan.js';
 import type { LifecycleResult } from '../../dist/sim/lifecycle/simulate-lifecycle.js';
 import { seedPool } from '../../dist/sim/simulate-seeds.js';
@@ -59,7 +60,9 @@ test.each<[number, RegExp, Plan]>([
   const first = await passing(seed, plan);
   expect(first.story).toMatch(step);
   expect(first.acknowledged).toBeGreaterThan(10);
-  expect((await passing(seed, plan)).checksum).toBe(first.checksum);
+  // In CI, one way on members and one on a store stand for the others.
+  if (!isInCi || plan.way === 'machines' || plan.way === 'postgres')
+    expect((await passing(seed, plan)).checksum).toBe(first.checksum);
 });
 
 test('calls with an idempotency key take effect once on machines, also after a restore', async () => {

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { Piscina } from 'piscina';
 import { afterAll, expect, test } from 'vitest';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import { isDiskFault, type Plan, planOf } from '../../src/sim/lifecycle/plan.ts';
 import type { LifecycleResult } from '../../src/sim/lifecycle/simulate-lifecycle.ts';
 import { type PlantedBug, plantedBugs } from './planted-bugs.ts';
@@ -46,7 +47,10 @@ interface Candidate {
 function candidatesOf(planted: PlantedBug): Candidate[] {
   const stored = seeds[planted.bug];
   const timings = Array.from({ length: isSearching ? 1 : timingsMax }, (_, timing) => timing);
-  const known = stored === undefined ? [] : timings.map((timing) => ({ ...stored, timing }));
+  const known =
+    stored === undefined
+      ? []
+      : timings.map((timing) => ({ ...stored, timing: (stored.timing ?? 0) + timing }));
   if (!isSearching) return known;
   const needsDrills = (planted.drill ?? planted.lastingFault ?? planted.slowWork) !== undefined;
   const drawn = Array.from({ length: seedMax }, (_, at) => ({ seed: at + 1, plan: planOf(at + 1) }))
@@ -83,12 +87,12 @@ async function candidateThatFinds(planted: PlantedBug): Promise<Candidate> {
 function controlOf(candidate: Candidate): Candidate {
   const whole = Object.values(seeds)
     .filter(({ plan }) => plan.drill !== undefined && !isDiskFault(plan.lastingFault))
-    .map((stored) => ({ ...stored, timing: 0 }));
+    .map((stored) => ({ timing: 0, ...stored }));
   return whole.find((other) => isDeepStrictEqual(withoutDrills(other), candidate)) ?? candidate;
 }
 
 /** CI relies on the text of the violation, which is specific to the bug. The runs without it would double its time. */
-const runsControls = process.env['QUORATE_TEST_MODE'] !== 'ci';
+const runsControls = !isInCi;
 
 /** Several bugs share a seed, which has to run only once without them. */
 const passed = new Set<string>();
@@ -103,6 +107,6 @@ for (const planted of plantedBugs)
       expect(violation, `${key} fails without the bug too:\n${story.join('\n')}`).toBeUndefined();
       passed.add(key);
     }
-    seeds[planted.bug] = { seed: candidate.seed, plan: candidate.plan };
+    seeds[planted.bug] = candidate;
     if (isSearching) writeFileSync(seedsFile, `${JSON.stringify(seeds, null, 2)}\n`);
   });

@@ -7,6 +7,7 @@ import { Database } from '@quorate/consensus/sql';
 import { clientSecretOf, namedSecretOf, newKeyId, newSecret } from '@quorate/core/internal';
 import { DurableActors, Kv, Locks } from '@quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Authority, writePems } from '../../../core/test/socket/authority.ts';
 import { Folder, freeAddresses, patient } from '../command.ts';
 
@@ -28,7 +29,7 @@ async function connect(options: ConnectOptions): Promise<Cluster> {
   return cluster.on('warning', () => undefined);
 }
 
-test.each(['serve', 'embedded'])(
+test.each(oneInCi(['serve', 'embedded']))(
   '%s: each client has only its rights, until it is revoked',
   { timeout: 600_000 },
   async (way) => {

@@ -78,7 +78,9 @@ test('it shows a running cluster in pages of at most 50 rows, and changes it onl
   expect(await editor.pages('jobs', { state: 'cancelled' })).toEqual([['j000']]);
 });
 
-test('the demo starts with a third protocol, swaps it under load, and leaves nothing behind', async () => {
+test('the demo starts with a third protocol, swaps it under load, and leaves nothing behind', {
+  tags: ['nightly'],
+}, async () => {
   const folder = new Folder();
   const TMPDIR = join(folder.path, 'tmp');
   mkdirSync(TMPDIR);

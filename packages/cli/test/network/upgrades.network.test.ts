@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@quorate/core';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import { freeAddresses } from '../command.ts';
 import { Deployment, type DeploymentOptions, type Machine } from './deployment.ts';
 import { Load } from './load.ts';
@@ -14,6 +15,8 @@ import { buildRelease, older, previous, withoutHistory } from './previous-releas
 const timeoutMs = 30_000;
 /** Most of the time goes to the starts of processes, which the full load would only prolong. */
 const slowdown = 8;
+/** How often each kind of call has to succeed after a start. */
+const successes = isInCi ? 1 : 2;
 
 async function underLoad(
   algorithm: string,
@@ -44,7 +47,7 @@ async function underLoad(
   ]);
   const load = new Load(deployment, seededRandom(1), [timeoutMs], slowdown);
   onTestFinished(() => load.stop());
-  await load.progressed(2);
+  await load.progressed(successes);
   return {
     deployment,
     /** @param whileDown runs after the calls have shown that the others serve without this process */
@@ -58,10 +61,10 @@ async function underLoad(
       await whileDown?.();
       deployment.start(Object.assign(machine, release));
       await deployment.ready();
-      await load.progressed(2);
+      await load.progressed(successes);
     },
     async expectNoFailure(): Promise<void> {
-      await load.progressed(3);
+      await load.progressed(successes + 1);
       await load.finish();
       await deployment.healthy();
       console.log(load.summary().join('\n'));

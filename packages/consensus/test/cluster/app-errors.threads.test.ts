@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Cluster, type StateMachineDefinition } from '@quorate/consensus';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { algorithms, eventually, machineUrl, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const timeoutMs = 20_000;
@@ -136,7 +137,7 @@ test('what a timer of the state machine throws is told with its stack, and ends 
   }
 });
 
-describe.each(algorithms)('what the state machine throws, under %s', (algorithm) => {
+describe.each(oneInCi(algorithms, 1))('what the state machine throws, under %s', (algorithm) => {
   test('comes with its code and details, and the log has its line', async () => {
     const cluster = await startLedger({ algorithm, nodes: 2 });
     const warnings: string[] = [];

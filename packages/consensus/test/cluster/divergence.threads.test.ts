@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { Cluster, NodeStatus } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import {
   algorithms,
   eventually,
@@ -55,7 +56,7 @@ async function proposeUntil(cluster: Cluster<Ledger>, isEnough: () => boolean): 
   return outcomes;
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   test('chance in the results on all nodes: no majority agrees, so all stop, and clients are told why', async () => {
     const cluster = await startLedger({ algorithm, stateMachine: divergingUrl({ in: 'results' }) });
     const failures = failuresOf(cluster);

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster, ClusterEvents, ClusterOptions } from '@quorate/consensus';
 import { describe, expect } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { test } from '../platforms/both-platforms.ts';
 import { platform } from '../platforms/test-platform.ts';
 import { nowMs, untilPasses } from '../platforms/waiting.ts';
@@ -137,7 +138,7 @@ describe('modules', () => {
   });
 });
 
-describe.each(algorithms)('an apply that throws, under %s', (algorithm) => {
+describe.each(oneInCi(algorithms))('an apply that throws, under %s', (algorithm) => {
   test('its proposer is told, the others of the batch succeed, the replicas go on', async () => {
     const cluster = await startLedger({ algorithm, nodes: 2 });
     const outcomes = await Promise.allSettled([
@@ -322,7 +323,7 @@ describe('directories', () => {
   );
 });
 
-describe.each(algorithms)('disks that fail at run time, under %s', (algorithm) => {
+describe.each(oneInCi(algorithms))('disks that fail at run time, under %s', (algorithm) => {
   const shared = sharedLedger({ algorithm }, 'disk');
 
   test.each([

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Cluster, Group } from '@quorate/consensus';
 import { readSealed, writeSealed } from '@quorate/storage';
 import { describe, expect } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { test } from '../platforms/both-platforms.ts';
 import { platform } from '../platforms/test-platform.ts';
 import { sleep } from '../platforms/waiting.ts';
@@ -34,7 +35,7 @@ function ledgersOf(groups: readonly Group<Ledger>[]): Promise<unknown[]> {
 const holding = (groups: readonly Group<Ledger>[], ...words: string[]): string[][] =>
   groups.map(({ number }) => words.map((word) => `${word} ${number}`));
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   test('each group has its own commands, and goes on without the node that led it', async () => {
     const cluster = await startLedger({
       algorithm,

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '@quorate/consensus';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import {
   algorithms,
   countsOf,
@@ -67,7 +68,7 @@ function hold(directory: string, node: string, call: string): () => Promise<void
   return letGo;
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms, 1))('%s', (algorithm) => {
   test('a leader whose disk hangs by a fault is deposed, the other two go on, and all threads end', async () => {
     const threadsBefore = threads();
     const cluster = await startLedger({

@@ -2,6 +2,7 @@
 /** Results that together are much larger than a message: every caller gets its own. */
 import { Cluster, type StateMachineDefinition } from '@quorate/consensus';
 import { expect, onTestFinished, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { algorithms, eventually, machineUrl } from './running-cluster.ts';
 
 interface Wanted {
@@ -20,7 +21,7 @@ async function start(algorithm: (typeof algorithms)[number]): Promise<Cluster<Fi
 const burst = Array.from({ length: 4_000 }, (_, number) => ({ number, length: 10_000 }));
 const options = { timeoutMs: 30_000 };
 
-test.each(algorithms)('%s: also when its leader is killed on the way', async (algorithm) => {
+test.each(oneInCi(algorithms))('%s: also when its leader is killed on the way', async (algorithm) => {
   const cluster = await start(algorithm);
   await cluster.propose({ number: 0, length: 0 }, options);
   const leader = await eventually('a leader', () => cluster.status().leader);

@@ -4,11 +4,12 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { algorithms, eventually, machineUrl, temporaryDirectory } from './running-cluster.ts';
 
 const patient = { timeoutMs: 20_000 };
 
-test.each(algorithms)(
+test.each(oneInCi(algorithms, 1))(
   '%s: its leader leads on while it is saved, and a restart finds all of it',
   async (algorithm) => {
     const directory = temporaryDirectory();

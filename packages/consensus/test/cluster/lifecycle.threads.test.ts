@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Cluster } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import {
   algorithms,
   countsOf,
@@ -54,7 +55,7 @@ test('a cluster in `await using` is stopped at the end of its scope', async () =
   expect([...(await countsOf(await startLedger({ nodes: 1, storage })))]).toEqual([['inside', 1]]);
 });
 
-describe.each(algorithms)('stop, under %s', (algorithm) => {
+describe.each(oneInCi(algorithms))('stop, under %s', (algorithm) => {
   test('in the middle of a load it ends every call with what is true of it', async () => {
     const storage = { directory: temporaryDirectory() };
     const cluster = await startLedger({ algorithm, storage });
@@ -216,7 +217,7 @@ describe('at its deadline', () => {
   });
 });
 
-describe.each(algorithms)('a named session, under %s', (algorithm) => {
+describe.each(oneInCi(algorithms))('a named session, under %s', (algorithm) => {
   const shared = sharedLedger({ algorithm });
 
   test('opened anew, it settles what its former holder has under way', async () => {

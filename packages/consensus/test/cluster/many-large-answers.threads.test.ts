@@ -1,9 +1,10 @@
 // @module-tag slow
 /** Queries whose answers fit a message one by one are all answered when they are sent together. */
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { algorithms, freshIds, startLedger } from './running-cluster.ts';
 
-test.each(algorithms)(
+test.each(oneInCi(algorithms, 1))(
   '%s: three hundred reads of a large value at once are all answered',
   async (algorithm) => {
     const cluster = await startLedger({ algorithm });

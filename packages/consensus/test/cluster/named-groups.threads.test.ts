@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { type Cluster, type ClusterOptions, type Group, registerStateMachine } from '@quorate/consensus';
 import { expect } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { test } from '../platforms/both-platforms.ts';
 import { platform } from '../platforms/test-platform.ts';
 import {
@@ -40,44 +41,47 @@ async function fill(group: Group, count: number): Promise<void> {
     await group.propose({ id: `${at}`, fill: new Uint8Array(1_000) }, patient);
 }
 
-test.each(algorithms)('%s: groups have their own state, through restarts and changes', async (algorithm) => {
-  const storage = { directory: temporaryDirectory() };
-  const options = { algorithm, storage, stateMachine: ledgerUrl, stateMachines: { counter: counterUrl } };
-  const byKey = { stateMachine: 'counter', ...patient };
-  const first = await start(options);
-  await first.faults.kill('c');
-  const [visits, again, orders] = await Promise.all([
-    first.openGroup('visits', byKey),
-    first.openGroup('visits', byKey),
-    first.openGroup('orders', ledger),
-  ]);
-  expect(again).toBe(visits);
-  expect(await visits.query(null, patient)).toBe(0);
-  expect(await visits.propose(5, patient)).toBe(5);
-  expect(await orders.propose('x', patient)).toEqual({ id: 'x', position: 1 });
-  expect(await first.propose('y', patient)).toEqual({ id: 'y', position: 1 });
-  await first.faults.restart('c');
-  await allVote(orders);
-  expect(await orders.query('all', { node: 'c', ...patient })).toEqual([['x', 1]]);
-  await first.stop();
+test.each(oneInCi(algorithms))(
+  '%s: groups have their own state, through restarts and changes',
+  async (algorithm) => {
+    const storage = { directory: temporaryDirectory() };
+    const options = { algorithm, storage, stateMachine: ledgerUrl, stateMachines: { counter: counterUrl } };
+    const byKey = { stateMachine: 'counter', ...patient };
+    const first = await start(options);
+    await first.faults.kill('c');
+    const [visits, again, orders] = await Promise.all([
+      first.openGroup('visits', byKey),
+      first.openGroup('visits', byKey),
+      first.openGroup('orders', ledger),
+    ]);
+    expect(again).toBe(visits);
+    expect(await visits.query(null, patient)).toBe(0);
+    expect(await visits.propose(5, patient)).toBe(5);
+    expect(await orders.propose('x', patient)).toEqual({ id: 'x', position: 1 });
+    expect(await first.propose('y', patient)).toEqual({ id: 'y', position: 1 });
+    await first.faults.restart('c');
+    await allVote(orders);
+    expect(await orders.query('all', { node: 'c', ...patient })).toEqual([['x', 1]]);
+    await first.stop();
 
-  const second = await start(options);
-  const led = new Set<string | undefined>();
-  second.on('leader', ({ name }) => led.add(name));
-  await eventually('an event of a group that nobody has opened', () => led.has('visits'));
-  const members = ['c', 'd', 'e'];
-  await fails(second.reconfigure({ members }, patient), 'ERR_MODULE_INVALID', 'orders (key orders)');
-  await fails(second.replace('a', patient), 'ERR_MODULE_INVALID', 'orders (key orders)');
-  expect(second.status()).toMatchObject({ epoch: 1, members: ['a', 'b', 'c'] });
-  await second.openGroup('orders', ledger);
-  await second.reconfigure({ members }, patient);
-  await second.replace('c', patient);
-  const moved = await second.openGroup('visits', byKey);
-  await allVote(moved);
-  expect(moved.status()).toMatchObject({ algorithm, epoch: 4, members });
-  expect(await moved.query(null, { node: 'c', ...patient })).toBe(5);
-  await allVote(await second.openGroup('later', byKey));
-});
+    const second = await start(options);
+    const led = new Set<string | undefined>();
+    second.on('leader', ({ name }) => led.add(name));
+    await eventually('an event of a group that nobody has opened', () => led.has('visits'));
+    const members = ['c', 'd', 'e'];
+    await fails(second.reconfigure({ members }, patient), 'ERR_MODULE_INVALID', 'orders (key orders)');
+    await fails(second.replace('a', patient), 'ERR_MODULE_INVALID', 'orders (key orders)');
+    expect(second.status()).toMatchObject({ epoch: 1, members: ['a', 'b', 'c'] });
+    await second.openGroup('orders', ledger);
+    await second.reconfigure({ members }, patient);
+    await second.replace('c', patient);
+    const moved = await second.openGroup('visits', byKey);
+    await allVote(moved);
+    expect(moved.status()).toMatchObject({ algorithm, epoch: 4, members });
+    expect(await moved.query(null, { node: 'c', ...patient })).toBe(5);
+    await allVote(await second.openGroup('later', byKey));
+  },
+);
 
 test('in memory, a replaced node gets the group and its vote', async () => {
   const cluster = await start();

@@ -1,12 +1,13 @@
 // @module-tag slow
 /** Operators and watchdogs that act on the same cluster at the same time neither block it nor leave anything behind. */
 import { expect } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { test } from '../platforms/both-platforms.ts';
 import { algorithms, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const patient = { timeoutMs: 20_000 };
 
-test.each(algorithms)(
+test.each(oneInCi(algorithms, 1))(
   'an app that restarts every node that is down may let members go and replace them, under %s',
   async (algorithm) => {
     const cluster = await startLedger({ algorithm, nodes: 4, storage: { directory: temporaryDirectory() } });

@@ -3,6 +3,7 @@
 import { basename, join } from 'node:path';
 import type { Cluster } from '@quorate/consensus';
 import { expect } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { test } from '../platforms/both-platforms.ts';
 import { platform } from '../platforms/test-platform.ts';
 import { sleep } from '../platforms/waiting.ts';
@@ -30,7 +31,7 @@ function openAll(cluster: Cluster<Ledger>) {
   );
 }
 
-test.each(algorithms)(
+test.each(oneInCi(algorithms))(
   '%s: 24 groups move under load, are found after a restart, and removed',
   async (algorithm) => {
     const directory = temporaryDirectory();

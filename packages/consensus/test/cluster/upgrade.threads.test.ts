@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import {
   algorithms,
   eventually,
@@ -28,7 +29,7 @@ function failure(code: string, message: RegExp): object {
   return { code, message: expect.stringMatching(message) };
 }
 
-test.each(algorithms)(
+test.each(oneInCi(algorithms, 1))(
   'data of 8056aac, %s: each replica applies its log under version 1, and upgrades',
   async (algorithm) => {
     const cluster = await startLedger({

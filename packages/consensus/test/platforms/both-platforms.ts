@@ -4,6 +4,7 @@
  */
 import { World } from '@quorate/simulation/internal';
 import { onTestFinished, test as plainTest } from 'vitest';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import { stopClusters } from '../cluster/running-cluster.ts';
 import { withPlatform } from './test-platform.ts';
 import { platformIn } from './world-platform.ts';
@@ -26,8 +27,6 @@ type Definition<Given extends unknown[]> = [Body<Given>] | [CaseOptions, Body<Gi
 type Run = (body: Body<[context: CaseContext]>) => Promise<void>;
 type Spread<Row> = [Row] extends [readonly unknown[]] ? [...Row] : [Row];
 
-/** `vitest.config.ts` sets the variable, because its projects do not inherit `--mode`. */
-export const isInCi = process.env['QUORATE_TEST_MODE'] === 'ci';
 const seed = Number(process.env['QUORATE_WORLD_SEED'] ?? 1);
 const virtualMsMax = 300_000;
 

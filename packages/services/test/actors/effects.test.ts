@@ -9,6 +9,7 @@ import {
 } from '@quorate/consensus/internal';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import {
   actorCommandKind as kind,
   type OutgoingPage,
@@ -16,6 +17,7 @@ import {
   runAgain,
 } from '../../src/actors/message.ts';
 import { decodeEffects, trafficAt } from '../../src/actors/replicated/effects.ts';
+import { loadMax } from '../../src/actors/replicated/message-queue.ts';
 import type { PackedState } from '../../src/actors/replicated/packed-state.ts';
 import { patched, patchOf } from '../../src/actors/replicated/patch.ts';
 import { defineDurableActor } from '../../src/index.ts';
@@ -83,7 +85,11 @@ test('proposers with 64, 64 and 1 callers take turns on one actor, and carry its
   expect(log.waiting).toBe(0);
 });
 
-test('two full groups that send to each other reject calls, and drain', () => {
+test('two full groups that send to each other reject calls, and drain', ({ onTestFinished }) => {
+  const { count: shipped } = loadMax;
+  const full = isInCi ? shipped / 10 : shipped;
+  Object.assign(loadMax, { count: full });
+  onTestFinished(() => void Object.assign(loadMax, { count: shipped }));
   const [left, right] = [new Log([extreme], 'left'), new Log([extreme], 'right')];
   const routes = [
     [left, 'left', right, 'right'],
@@ -97,9 +103,9 @@ test('two full groups that send to each other reject calls, and drain', () => {
   };
   for (const route of routes) {
     const [source, from, , to] = route;
-    source.run(call('a', 'flood', to, 100_000, 'hop', from));
+    source.run(call('a', 'flood', to, full, 'hop', from));
     while (carry(route));
-    const entries = [100_000, 1].map((count) => source.prepare(0, call('a', 'flood', to, count, 'hop')));
+    const entries = [full, 1].map((count) => source.prepare(0, call('a', 'flood', to, count, 'hop')));
     expect(entries.flatMap((entry) => source.apply(entry))).toMatchObject([null, { code: overloaded }]);
     expect(carry(route)).toBe(false);
   }
@@ -108,7 +114,7 @@ test('two full groups that send to each other reject calls, and drain', () => {
       route[0].run();
       carry(route);
     }
-  expect([left.get('b'), right.get('b')]).toMatchObject([{ hops: 300_000 }, { hops: 300_000 }]);
+  expect([left.get('b'), right.get('b')]).toMatchObject([{ hops: 3 * full }, { hops: 3 * full }]);
 });
 
 test('the bytes of waiting messages are limited too', () => {

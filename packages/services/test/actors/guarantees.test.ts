@@ -1,6 +1,7 @@
 // @module-tag slow
 /** The guarantees of durable actors in the simulation, and planted bugs which show that these tests can fail. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Scheduler } from '../../src/actors/replicated/scheduler.ts';
 import { Turn } from '../../src/actors/replicated/turn.ts';
 import { QueueClient } from '../../src/compute/queue/queue-client.ts';
@@ -77,7 +78,7 @@ async function lateRelayRepeatsNothing(house: AuctionHouse) {
   expect(mails, 'a job was created twice').toMatchObject([{ to: 'ann' }, { to: 'bob' }]);
 }
 
-describe.each(['raft', 'multi-paxos'])('under %s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos']))('under %s', (algorithm) => {
   const calm = (run: (house: AuctionHouse) => Promise<void>) =>
     simulateAuctions({ algorithm, seed: 1, faults: false, tuning: largeTuning }, run);
 

@@ -2,6 +2,7 @@
 /** `cluster.skip` with timers, tasks, schedules and leases. */
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { isInCi, oneInCi } from '../../../core/test/ci-sample.ts';
 import {
   DurableActors,
   defineDurableActor,
@@ -72,7 +73,7 @@ async function signUp(cluster: WorkloadCluster) {
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
 const receipts = upTo(7).map((day) => `day ${day}`);
 
-const weeks = process.env['QUORATE_TEST_MODE'] === 'ci' ? 10 : 50;
+const weeks = isInCi ? 2 : 50;
 
 test.each(upTo(weeks))(
   'a week has seven reminders, two retries and their replies (seed %i)',
@@ -90,7 +91,7 @@ test.each(upTo(weeks))(
   },
 );
 
-test.each([2, 3])('the week also passes under the faults of the seed %i', async (seed) => {
+test.each(oneInCi([2, 3]))('the week also passes under the faults of the seed %i', async (seed) => {
   await simulate({ seed, faults: true }, async (cluster) => {
     const { signups } = await signUp(cluster);
     await cluster.skip(7 * dayMs);

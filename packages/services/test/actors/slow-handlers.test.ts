@@ -3,6 +3,7 @@
 import type { ClusterOptions } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { firstWindow } from '../../src/actors/caller/call-window.ts';
 import { type Postponement, timersBehind, turnMs } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
@@ -368,7 +369,7 @@ test('on etcd a slow message is handled while two instances keep changing its ac
     expect(world.time.nowMs).toBeLessThan(untilMs);
   }));
 
-test.for(['raft', 'multi-paxos'] as const)(
+test.for(oneInCi(['raft', 'multi-paxos'] as const, 1))(
   'slow calls and messages take effect once across failovers: %s',
   (algorithm) =>
     play(

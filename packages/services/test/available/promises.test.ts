@@ -2,6 +2,7 @@
 /** The promises in simulation, each red under its planted bug. `SEEDS=100` in the environment runs so many seeds. */
 import { algorithms } from '@quorate/consensus';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { neverWritten, putOf } from '../../src/available/key-state.ts';
@@ -11,7 +12,7 @@ import { promises, valuesAt } from './promises.ts';
 
 const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 1) }, (_, at) => at + 1);
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   for (const [name, run] of Object.entries(promises))
     test.each(seeds)(`${name}, seed %i`, async (seed) => {
       await simulated(run, { algorithm, seed, faults: [], calm: ['weather'] });
@@ -132,7 +133,7 @@ const plantedBugs: Record<string, [promise: keyof typeof promises, plant: Remova
 };
 
 for (const [bug, [promise, plant, red]] of Object.entries(plantedBugs))
-  test.each(algorithms)(`%s: red when ${bug}`, async (algorithm) => {
+  test.each(oneInCi(algorithms))(`%s: red when ${bug}`, async (algorithm) => {
     onTestFinished(putAllBack);
     await takeOut([plant]);
     await expect(simulated(promises[promise], { algorithm }).then(() => 'green')).rejects.toThrow(red);

@@ -2,11 +2,12 @@
 /** The time line of docs/background/consistency.md, step by step. */
 import { algorithms, type Consistency } from '@quorate/consensus';
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Kv } from '../../src/index.ts';
 import { simulated } from './in-simulation.ts';
 import { abc, patient } from './promises.ts';
 
-test.each(algorithms)('%s: what each level sees at a node that lags', async (algorithm) => {
+test.each(oneInCi(algorithms, 1))('%s: what each level sees at a node that lags', async (algorithm) => {
   await simulated(
     async ({ cluster }) => {
       const { faults } = cluster;

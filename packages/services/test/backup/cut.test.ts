@@ -9,6 +9,7 @@ import { Attempt } from '../../../consensus/src/cluster/maintenance/backup/attem
 import { readManifest } from '../../../consensus/src/cluster/maintenance/backup/manifest.ts';
 import { Proposals } from '../../../consensus/src/replication/replica/proposals.ts';
 import { SnapshotChunks } from '../../../consensus/src/replication/state/state-bytes.ts';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Kv, serviceStateMachines, servicesGroupName } from '../../src/index.ts';
 import { commandKind } from '../../src/message.ts';
 import type { Prepared } from '../../src/state/prepared-table.ts';
@@ -105,7 +106,7 @@ describe('a bank over shards', () => {
   });
 });
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   /** Calls `strike` when the first leader begins to hold. */
   function atFirstHold(strike: () => unknown): void {
     const { pause } = Proposals.prototype;

@@ -2,6 +2,7 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { CallOptions } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import { type App, type Setting, startApp, ttlMs, type Value } from './app.ts';
 
 export interface Context extends App {
@@ -47,6 +48,8 @@ type Disturbance =
   | { readonly kind: 'an abort' | 'a stop'; readonly at: number };
 
 const shares = (count: number): number[] => Array.from({ length: count }, (_, at) => at / (count - 1));
+/** At how many moments a call is aborted, and stopped. */
+const moments = isInCi ? 5 : 12;
 /** In place of a share: the call begins when the cluster has stopped. */
 const afterStop = -1;
 const settleMs = 2_000;
@@ -206,7 +209,7 @@ function spoil(argument: object): void {
 function disturbancesOf({ hasNoLimits, isCleanup, isExclusive }: Row): Disturbance[] {
   const always: Disturbance[] = [{ kind: 'changed arguments' }, { kind: 'an unknown option' }];
   if (hasNoLimits) return always;
-  const aborts = shares(isExclusive ? 5 : 12).map((at) => ({ kind: 'an abort', at }) as const);
+  const aborts = shares(isExclusive ? 5 : moments).map((at) => ({ kind: 'an abort', at }) as const);
   return [
     ...always,
     { kind: 'an aborted signal' },
@@ -240,7 +243,7 @@ class Site {
 
     const plain = trialsOf(false, () => [{ kind: 'nothing' }]);
     const disturbed = trialsOf(false, disturbancesOf);
-    const stopped = trialsOf(false, stops([afterStop, ...shares(12)]));
+    const stopped = trialsOf(false, stops([afterStop, ...shares(moments)]));
     await this.#runTogether(plain);
     await this.#runTogether(disturbed);
     await this.#stopDuring(stopped);

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Tasks in apps that are started or installed in unusual ways. */
 import { spawnSync } from 'node:child_process';
 import {

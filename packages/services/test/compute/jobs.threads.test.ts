@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { Cluster } from '@quorate/consensus';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 
 const task = new URL('./task.mjs', import.meta.url);
 const patient = { timeoutMs: 30_000 };
@@ -176,7 +177,7 @@ test('threads end at close and with their node, and the process ends', async () 
   });
 });
 
-test.concurrent.for(['raft', 'multi-paxos'])(
+test.concurrent.for(oneInCi(['raft', 'multi-paxos']))(
   'stored jobs go on in another process, under %s',
   async (algorithm, { expect }) => {
     const copy = join(directory, algorithm);

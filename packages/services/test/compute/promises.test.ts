@@ -5,6 +5,7 @@
  */
 import { algorithms } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal, rule } from '../../../simulation/test/guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import type { TaskContext } from '../../src/index.ts';
@@ -106,7 +107,7 @@ function seedsOf(place: number): number[] {
   return Array.from({ length: last - first + 1 }, (_, at) => first + at);
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms, 1))('%s', (algorithm) => {
   for (const [place, one] of Object.values(promises).entries())
     test.each(seedsOf(place))(`${one.name}, seed %i`, (seed) => simulate(one, algorithm, seed));
 });

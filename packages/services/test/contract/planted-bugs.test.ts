@@ -12,7 +12,11 @@ import type { TestCluster } from './test-cluster.ts';
 /** Most bugs show in the first seed; some need a race, or clocks that drift apart. */
 const seedsMax = 12;
 /** The search for these bugs begins with a seed that showed them when this was written. */
-const searchFrom: Readonly<Record<string, number>> = { 'reads ignore locks': 8 };
+const searchFrom: Readonly<Record<string, number>> = {
+  'reads ignore locks': 9,
+  'the holder allows for no drift of clocks': 5,
+  'a put that has waited is as young as a new one': 2,
+};
 
 async function runUntilRed({ test: tested, bug, plant }: PlantedBug, algorithm: string): Promise<void> {
   let cluster: TestCluster;
@@ -24,6 +28,7 @@ async function runUntilRed({ test: tested, bug, plant }: PlantedBug, algorithm: 
     const seed = 1 + (((searchFrom[bug] ?? 1) - 1 + tried) % seedsMax);
     await takeOut(plant(() => cluster));
     await runInSimulation({ ...tested, run }, algorithm, seed).finally(putAllBack);
+    process.stdout.write(`seed ${seed} does not show that ${bug}\n`);
   }
 }
 

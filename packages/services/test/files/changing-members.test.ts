@@ -8,6 +8,7 @@ import { algorithms, type ChangeOptions } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import type { WorkloadCluster } from '@quorate/simulation';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { first, second } from '../../../simulation/test/journal-versions.ts';
 import { Files, serviceStateMachines } from '../../src/index.ts';
@@ -106,7 +107,7 @@ function play(options: SimulationOptions): Promise<void> {
   );
 }
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms, 1))('%s', (algorithm) => {
   test.each(seedsOr(1))('every acknowledged file can be read, seed %i', (seed) => play({ algorithm, seed }));
   test.each(seedsOr(2))('every acknowledged file can be read after the faults of seed %i', (seed) =>
     play({ algorithm, seed, ...chaos }),

@@ -2,6 +2,7 @@
 /** The contract of the files in simulation, and under its planted bugs. `SEEDS=1-20` in the environment runs these seeds. */
 import { algorithms } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import * as tests from './contract.ts';
@@ -74,7 +75,7 @@ const plantedBugs: readonly (readonly [bug: string, test: FilesTest, removal: Re
   ],
 ];
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   for (const [place, { name, run }] of contract.entries()) {
     test.each(seedsOr(place + 1))(`${name}, seed %i`, (seed) =>
       runInSimulation({ algorithm, seed, faults: [], calm: ['weather', 'limits'] }, run),

@@ -206,7 +206,8 @@ export const readerKeepsVersion: FilesTest = {
   async run(cluster) {
     await using files = await open(cluster);
     await using reader = await open(cluster);
-    const content = await written(cluster, files, '/file', 40);
+    // The file is larger than the buffer of a stream, which is 64 KiB since Node 22.
+    const content = await written(cluster, files, '/file', 100);
     const stream = reader.createReadStream('/file');
     await new Promise((resolve) => stream.once('readable', resolve));
     await files.writeFile('/file', 'new');

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { algorithms } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { askBlocks, type BlockMessage } from '../../src/files/block-message.ts';
 import { blockActorName, type CheckProgress, Files } from '../../src/index.ts';
@@ -35,7 +36,7 @@ describe('what was acknowledged survives a power failure of all nodes, and nothi
       expect(await files.check()).toMatchObject({ damaged: 0, lacking: [] });
     }, options)();
 
-  test.each([1, 2, 3])('seed %i', (seed) => run({ seed }));
+  test.each(oneInCi([1, 2, 3]))('seed %i', (seed) => run({ seed }));
 
   test('red when the folder is not synced', () =>
     expect(run({ spoilDisk: (disk) => ({ ...disk, syncDirectory: async () => undefined }) })).rejects.toThrow(
@@ -137,23 +138,25 @@ test(
   }),
 );
 
-test.for(algorithms)('%s: blocks follow when a node is replaced, joins or is removed', (algorithm) =>
-  withFiles(
-    async (files, cluster) => {
-      const { simulated } = cluster;
-      await files.writeFile('/file', content);
-      await simulated.replace('b', patient);
-      await untilExactly(cluster, [content]);
-      for (const members of ['abcde', 'acde', 'ade']) {
-        await simulated.reconfigure({ members: [...members] }, patient);
-        await simulated.sleep(10_000);
-        await untilExactly(cluster, [content], [...members]);
-        expect((await cluster.blocksOf('e')).size).toBeGreaterThan(0);
-      }
-      expect(await files.readFile('/file')).toEqual(content);
-    },
-    { algorithm },
-  )(),
+test.for(oneInCi(algorithms, 1))(
+  '%s: blocks follow when a node is replaced, joins or is removed',
+  (algorithm) =>
+    withFiles(
+      async (files, cluster) => {
+        const { simulated } = cluster;
+        await files.writeFile('/file', content);
+        await simulated.replace('b', patient);
+        await untilExactly(cluster, [content]);
+        for (const members of ['abcde', 'acde', 'ade']) {
+          await simulated.reconfigure({ members: [...members] }, patient);
+          await simulated.sleep(10_000);
+          await untilExactly(cluster, [content], [...members]);
+          expect((await cluster.blocksOf('e')).size).toBeGreaterThan(0);
+        }
+        expect(await files.readFile('/file')).toEqual(content);
+      },
+      { algorithm },
+    )(),
 );
 
 test(
@@ -239,7 +242,7 @@ test('a node refuses the removals of an earlier round or life, and blocks that a
       expect(await codeOf(ask({ type: 'put', name, bytes: content, mark: 1 }))).toBe('ERR_FRAME_INVALID');
   }));
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms, 1))('%s', (algorithm) => {
   // In seed 3 of Multi-Paxos the faults hold up a round, which must not make the pause before the next one longer.
   test.each(seedsOr(3))(
     'under the faults of seed %i no file is lost or mixed, and no garbage stays',

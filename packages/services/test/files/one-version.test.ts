@@ -1,6 +1,7 @@
 // @module-tag slow
 /** A read with `ifRevision` gives that version of the file, or nothing. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { FileTree } from '../../src/files/file-tree.ts';
 import { Files } from '../../src/index.ts';
 import { commandKind } from '../../src/message.ts';
@@ -8,7 +9,7 @@ import { codeOf, take } from '../calm-cluster.ts';
 import { blockBytes, observed } from './files-cluster.ts';
 import { runInSimulation } from './in-simulation.ts';
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos']))('%s', (algorithm) => {
   const run = () =>
     runInSimulation({ algorithm }, async (cluster) => {
       await using files = await Files.open(cluster.addClient(), { blockBytes });

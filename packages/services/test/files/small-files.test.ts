@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import type { StateMachineDefinition } from '@quorate/consensus';
 import { MemoryFileSystem } from '@quorate/storage';
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Call } from '../../src/client/call.ts';
 import { ServiceGroup } from '../../src/client/service-group.ts';
 import { FileTree } from '../../src/files/file-tree.ts';
@@ -123,7 +124,7 @@ test(
   }),
 );
 
-test.each(['raft', 'multi-paxos'])(
+test.each(oneInCi(['raft', 'multi-paxos'], 1))(
   '%s: what a client of an earlier release has appended outlasts a backup and a change of all members',
   (algorithm) =>
     withSmallFiles(

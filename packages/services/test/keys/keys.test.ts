@@ -5,6 +5,7 @@
  */
 import { algorithms } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { validatesOnly } from '../contract/planting.ts';
@@ -16,13 +17,12 @@ import { type KeysTest, runKeysTest } from './rig.ts';
 
 const tests = [expiry, calls, histories].flatMap((some) => Object.values(some));
 
-describe.each(algorithms.flatMap((algorithm) => [1, 2].map((shards) => ({ algorithm, shards }))))(
-  '$algorithm, shards: $shards',
-  (setting) => {
-    for (const [place, one] of tests.entries())
-      test.each(seedsOf(place + 1))(`${one.name}, seed %i`, (seed) => runKeysTest(one, { ...setting, seed }));
-  },
-);
+describe.each(
+  [1, 2].flatMap((shards) => oneInCi(algorithms, shards).map((algorithm) => ({ algorithm, shards }))),
+)('$algorithm, shards: $shards', (setting) => {
+  for (const [place, one] of tests.entries())
+    test.each(seedsOf(place + 1))(`${one.name}, seed %i`, (seed) => runKeysTest(one, { ...setting, seed }));
+});
 
 const wallClock = 'consensus/src/replication/replica/wall-time/wall-clock.ts#WallClock';
 const wallTime = 'services/src/state/wall-time.ts#WallTime';

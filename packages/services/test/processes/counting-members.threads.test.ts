@@ -6,11 +6,12 @@ import { clientSecretOf, newSecret } from '@quorate/core/internal';
 import { Kv, Locks } from '@quorate/services';
 import { test } from 'vitest';
 import { spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { patient } from './child.ts';
 import { Counting, type Worker } from './counting.ts';
 
 // Both run at the same time, because they mostly wait for elections and for leases to expire.
-test.concurrent.for(['raft', 'multi-paxos'])(
+test.concurrent.for(oneInCi(['raft', 'multi-paxos']))(
   'no acknowledged increment is lost or duplicated on three members under %s',
   { timeout: 900_000 },
   async (algorithm, { expect, onTestFinished }) => {

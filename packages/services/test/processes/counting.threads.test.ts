@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '@quorate/consensus';
 import { test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { patient } from './child.ts';
 import { Counting, countedIn, type Worker } from './counting.ts';
 
 const isOwner = ({ messages }: Worker): boolean => countedIn(messages).at(-1)?.isOwner === true;
 
 // Both run at the same time, because they mostly wait for leases to expire.
-test.concurrent.for(['raft', 'multi-paxos'])(
+test.concurrent.for(oneInCi(['raft', 'multi-paxos'], 1))(
   'no acknowledged increment is lost or duplicated under %s',
   { timeout: 900_000 },
   async (algorithm, { expect, onTestFinished }) => {

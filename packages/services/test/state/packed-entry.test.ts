@@ -47,27 +47,31 @@ test.each<[string, (store: Store, key: string, value: Uint8Array) => void]>([
   ['written with an expiry', (store, key, value) => store.put(key, value, 0, undefined, 9_000)],
   ['restored', (store, key, value) => store.add([key, 1, value, 0])],
   ['restored with an expiry', (store, key, value) => store.add([key, 1, value, 0, 9_000])],
-])('a short value that was %s takes no buffer, and no more heap than a long one', (_, add) => {
-  const count = 20_000;
-  const used = () => {
-    // The second collection waits until the buffers of the first are freed.
-    collectGarbage();
-    collectGarbage();
-    return getHeapStatistics();
-  };
-  const weigh = (bytes: number) => {
-    const [store, value, before] = [newStore(), new Uint8Array(bytes), used()];
-    for (let at = 0; at < count; at++) add(store, `key ${at}`, value);
-    const after = used();
-    const heap = (after.used_heap_size - before.used_heap_size) / count;
-    return { store, heap, external: (after.external_memory - before.external_memory) / count };
-  };
-  const pairs = Array.from({ length: 5 }, () => ({ long: weigh(161), short: weigh(160) }));
-  for (const { long, short } of pairs) {
-    expect(long.external).toBeGreaterThan(140);
-    expect(short.external).toBeLessThan(20);
-  }
-  // A single reading of the heap can be off by several percent, so the median decides.
-  const ratios = pairs.map(({ long, short }) => short.heap / long.heap).sort((a, b) => a - b);
-  expect(ratios[2]).toBeLessThan(1.05);
-});
+])(
+  'a short value that was %s takes no buffer, and no more heap than a long one',
+  { tags: ['nightly'] },
+  (_, add) => {
+    const count = 20_000;
+    const used = () => {
+      // The second collection waits until the buffers of the first are freed.
+      collectGarbage();
+      collectGarbage();
+      return getHeapStatistics();
+    };
+    const weigh = (bytes: number) => {
+      const [store, value, before] = [newStore(), new Uint8Array(bytes), used()];
+      for (let at = 0; at < count; at++) add(store, `key ${at}`, value);
+      const after = used();
+      const heap = (after.used_heap_size - before.used_heap_size) / count;
+      return { store, heap, external: (after.external_memory - before.external_memory) / count };
+    };
+    const pairs = Array.from({ length: 5 }, () => ({ long: weigh(161), short: weigh(160) }));
+    for (const { long, short } of pairs) {
+      expect(long.external).toBeGreaterThan(140);
+      expect(short.external).toBeLessThan(20);
+    }
+    // A single reading of the heap can be off by several percent, so the median decides.
+    const ratios = pairs.map(({ long, short }) => short.heap / long.heap).sort((a, b) => a - b);
+    expect(ratios[2]).toBeLessThan(1.05);
+  },
+);

@@ -3,6 +3,7 @@
 import { algorithms } from '@quorate/consensus';
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { Kv, serviceStateMachines, servicesGroupName } from '../../src/index.ts';
@@ -53,7 +54,7 @@ const idleWatches =
     }
   };
 
-describe.each(algorithms)('%s', (algorithm) => {
+describe.each(oneInCi(algorithms))('%s', (algorithm) => {
   test.each([{}, { shards: 2 }])(
     'idle watches keep up with the history without queries of their own, %o',
     (layout) => run(idleWatches(layout), { algorithm }),
@@ -106,8 +107,9 @@ describe('read-ahead', () => {
     }
   };
 
-  test.each(algorithms)('%s: it does not grow with the shards, and every value arrives', (algorithm) =>
-    run(slowConsumer, { algorithm, nodes: 1 }, [countsValues]),
+  test.each(oneInCi(algorithms))(
+    '%s: it does not grow with the shards, and every value arrives',
+    (algorithm) => run(slowConsumer, { algorithm, nodes: 1 }, [countsValues]),
   );
 
   test('red when each shard sends a full page', () => {

@@ -12,6 +12,8 @@ import type { AnyFunction, Removal } from './removal.ts';
 type AnyProtocol = Protocol<unknown, unknown>;
 
 const packages = resolve(import.meta.dirname, '../../..');
+/** Methods can also be replaced in the build, on which CI runs the tests that do not call `prepare`. */
+const isOnBuild = process.env['QUORATE_TEST_CODE'] === 'build';
 /** The guards that are taken out at the moment. */
 let absent: readonly Removal[] = [];
 let putBack: (() => void)[] = [];
@@ -55,7 +57,8 @@ async function takeOutMethod({
   name,
   spoil,
 }: Removal & { readonly kind: 'method' }): Promise<void> {
-  const module = (await import(/* @vite-ignore */ resolve(packages, file))) as Record<
+  const loaded = isOnBuild ? file.replace(/\/src\/(.*)\.ts$/, '/dist/$1.js') : file;
+  const module = (await import(/* @vite-ignore */ resolve(packages, loaded))) as Record<
     string,
     { prototype: Record<string, AnyFunction> }
   >;

@@ -2,6 +2,7 @@
 /** The founding with a fault at each step, the hazards of links and disks, and the planted bugs that these have to find. */
 import type { NodeId } from '@quorate/core';
 import { afterEach, describe, expect, test } from 'vitest';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import type { MachinesRun as Run } from '../../src/machines/machines-run.ts';
 import { both, rule } from '../guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../guards/take-out.ts';
@@ -27,18 +28,24 @@ const { interruptFounding } = await import('../../src/machines/simulate-machines
 
 afterEach(putAllBack);
 
+/** In CI, the two kinds of power failure share the steps. */
+const powerStride = isInCi ? 2 : 1;
+
 // The founding does not depend on the algorithm, so the steps take turns. A second disk matters only between messages.
 test.each([
-  ['power failure', 1],
-  ['kill and power failure', 1],
-  ['wipe', 8],
-  ['twin', 8],
-] as const)('one cluster is founded, and all members vote, after a %s at any step', async (how, stride) => {
-  const optionsAt = (step: number) => ({ algorithm: step % 2 === 0 ? 'raft' : 'multi-paxos', seed: 1 });
-  let step = 0;
-  while (await interruptFounding(optionsAt(step), how, step)) step += stride;
-  expect(step).toBeGreaterThan(30);
-});
+  ['power failure', 0, powerStride],
+  ['kill and power failure', powerStride - 1, powerStride],
+  ['wipe', 0, 8],
+  ['twin', 0, 8],
+] as const)(
+  'one cluster is founded, and all members vote, after a %s at any step',
+  async (how, first, stride) => {
+    const optionsAt = (step: number) => ({ algorithm: step % 2 === 0 ? 'raft' : 'multi-paxos', seed: 1 });
+    let step = first;
+    while (await interruptFounding(optionsAt(step), how, step)) step += stride;
+    expect(step).toBeGreaterThan(30);
+  },
+);
 
 /** `a` and `b` hear of each other and of `c`, while `c` and a twin of `b` hear of each other and of `a`. */
 async function foundWithTwoViews(run: Run): Promise<void> {

@@ -3,6 +3,7 @@
 import { invariant } from '@quorate/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { NodeReporter } from '../../../consensus/src/node/node-report.ts';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { type MachinesOptions, MachinesRun } from '../../src/machines/machines-run.ts';
 import { clusterOf } from '../../src/processes/checked-calls.ts';
 
@@ -21,7 +22,7 @@ function healthOf(run: MachinesRun) {
   return run.complete('the health', clusterOf(run.client.process).health({}));
 }
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos'], 1))('%s', (algorithm) => {
   test('a follower that lags in any group is a problem from the end of a burst until a member may crash', () =>
     play({ algorithm, groups: 2 }, async (run) => {
       const cluster = clusterOf(run.client.process);

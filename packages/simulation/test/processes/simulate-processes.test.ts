@@ -6,6 +6,7 @@ import { ClientRequests } from '../../../consensus/src/client/client-requests.ts
 import { Session } from '../../../consensus/src/client/session.ts';
 import { GuestServer } from '../../../consensus/src/cluster/hosts/shared-directory/guest-server.ts';
 import { Connection } from '../../../core/src/socket/connection.ts';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import {
   interruptJoins,
   interruptTakeover,
@@ -14,10 +15,15 @@ import {
   withWorkers,
 } from '../../src/internal.ts';
 
-describe.each([
-  { algorithm: 'raft', seed: 119 },
-  { algorithm: 'multi-paxos', seed: 190 },
-])('$algorithm', (options) => {
+describe.each(
+  oneInCi(
+    [
+      { algorithm: 'raft', seed: 119 },
+      { algorithm: 'multi-paxos', seed: 190 },
+    ],
+    1,
+  ),
+)('$algorithm', (options) => {
   test('calls continue through the faults of a seed, and the seed repeats its trace', async () => {
     const run = await simulateProcesses(options);
     expect(run.owners.size).toBeGreaterThan(1);

@@ -2,6 +2,7 @@
 /** The actors of release 0.3.0 move from the heap into pages while they serve. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { Conversion } from '../../../../consensus/src/replication/state/pages/conversion.ts';
+import { oneInCi } from '../../../../core/test/ci-sample.ts';
 import { limitDisk } from '../../../../simulation/test/sql/site.ts';
 import { asOf } from '../releases.ts';
 import { Site, tally } from './site.ts';
@@ -63,7 +64,7 @@ async function missUpgrade(site: Site): Promise<{ down: string; up: string }> {
   return { down, up };
 }
 
-test.each([1, 2])('seed %i serves during the conversion, in which a member is killed', (seed) =>
+test.each(oneInCi([1, 2]))('seed %i serves during the conversion, in which a member is killed', (seed) =>
   onHeap(new Site(seed, three)).play(async (site) => {
     const { world } = site;
     await site.write(40, { among: 40 });
@@ -91,7 +92,7 @@ test.each([1, 2])('seed %i serves during the conversion, in which a member is ki
   }),
 );
 
-test.each([1, 2])('seed %i: a member that was down converts when it returns', (seed) =>
+test.each(oneInCi([1, 2]))('seed %i: a member that was down converts when it returns', (seed) =>
   onHeap(new Site(seed, three)).play(async (site) => {
     await site.write(100);
     const { down } = await missUpgrade(site);
