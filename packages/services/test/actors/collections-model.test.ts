@@ -6,63 +6,14 @@
 import { seededRandom } from '@quorate/core';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
-import { type Collection, collection, DurableActors, defineDurableActor } from '../../src/index.ts';
+import { collection, DurableActors, defineDurableActor } from '../../src/index.ts';
+import { type ProgramRun, replay } from './collection-model.ts';
+import { runProgram } from './collection-program.mjs';
 import { storage } from './ways.ts';
-
-type Lines = Collection<number, string>;
 
 const patient = { timeoutMs: 60_000 };
 const url = new URL('simulated:room');
 const ids = [...'abcdefgh'];
-
-class Model extends Map<number, string> implements Lines {
-  range(from = -Infinity, to = Infinity) {
-    return [...this]
-      .filter(([key]) => key >= from && key < to)
-      .sort(([one], [other]) => one - other)
-      .values();
-  }
-
-  reverseRange(from?: number, to?: number) {
-    return [...this.range(from, to)].reverse().values();
-  }
-
-  prune({ keep = 0, before }: Parameters<Lines['prune']>[0]): boolean {
-    const doomed = [...this.range(undefined, before)].slice(0, Math.max(0, this.size - keep));
-    for (const [key] of doomed.slice(0, 1_000)) this.delete(key);
-    return doomed.length > 1_000;
-  }
-}
-
-function runProgram(seed: number, collections: readonly Lines[]): string {
-  const random = seededRandom(seed);
-  const seen: unknown[] = [];
-  const readLater: Iterator<[number, string], undefined>[] = [];
-  const take = (range: (typeof readLater)[number]): number | undefined => {
-    const [key, value] = range.next().value ?? [];
-    seen.push(key, value?.trim(), value?.length);
-    return key;
-  };
-  const bound = () => (random.chance(0.6) ? undefined : random.below(80));
-  for (let steps = 1 + random.below(10); steps > 0; steps--) {
-    const lines = collections[Number(random.chance(0.2))] as Lines;
-    const [key, draw, from, to] = [random.below(80), random.below(100), bound(), bound()];
-    const range = () => (draw % 2 ? lines.range(from, to) : lines.reverseRange(from, to));
-    if (draw < 30) for (let at = 0; at <= draw; at++) lines.set(key + at, `${seed}`);
-    else if (draw < 38) lines.set(key, `${seed}`.padEnd(random.below(6_000)));
-    else if (draw < 46) seen.push(lines.delete(key));
-    else if (draw < 52) seen.push(lines.get(key)?.trim(), lines.has(key + 1));
-    else if (draw < 58) seen.push(lines.size);
-    else if (draw < 76) for (let left = draw - 57; left > 0; left--) lines.delete(take(range()) ?? key);
-    else if (draw < 86) readLater.push(range());
-    else if (draw < 90) for (const one of readLater) take(one);
-    else if (draw < 98) seen.push(lines.prune(draw % 2 ? { keep: key } : { before: key }));
-    else if (draw < 99) lines.clear();
-    else if (key < 16) for (let at = 1; at <= 1_200; at++) lines.set(-at, '');
-  }
-  for (const one of readLater) for (let left = 20; left > 0; left--) take(one);
-  return JSON.stringify(seen);
-}
 
 test.for([
   [1, 'raft'],
@@ -96,7 +47,7 @@ test.for([
       });
       const rooms = await DurableActors.open(cluster, 'room', room, patient);
       const group = await cluster.openGroup('room', { stateMachine: 'room' });
-      const history: { id: string; program: number; turn: number; seen: string }[] = [];
+      const history: ProgramRun[] = [];
       const keepCalling = async (): Promise<void> => {
         while (history.length < 500) {
           const id = ids[random.chance(0.5) ? 0 : random.below(ids.length)] as string;
@@ -118,14 +69,11 @@ test.for([
       };
       await Promise.all([killLeaders(), ...Array.from({ length: 12 }, keepCalling)]);
       for (const id of ids) {
-        const models = { one: new Model(), other: new Model() };
-        const calls = history.filter((call) => call.id === id).sort((one, other) => one.turn - other.turn);
-        for (const [turn, call] of calls.entries())
-          expect(call).toEqual({ ...call, turn, seen: runProgram(call.program, Object.values(models)) });
+        const expected = replay(history, id);
         for (const name of ['one', 'other'] as const) {
           const stored: unknown[] = [];
           for await (const entry of rooms.entries(id, name, patient)) stored.push(entry);
-          expect(stored).toEqual([...models[name].range()]);
+          expect(stored).toEqual(expected[name]);
         }
       }
       expect(process.warnings.join()).toContain('is slow');
