@@ -56,7 +56,9 @@ test('they show definitions, actors, entries, messages and jobs, and drop messag
   };
   const starting = RunningConsole.start(folder, '--write');
 
-  expect(await shown('inspect')).toMatch(/Actors +in rows.*The rows of actors were not read/s);
+  expect(await shown('inspect --config quorate.json')).toMatch(
+    /Actors +in rows.*The rows of actors were not read/s,
+  );
   expect(await shown('actors')).toMatch(/order +~2000 +0 +0 +0 +0\n +till +1 +1 +2 +2 +0/);
   expect(await shown('actors till ada')).toMatch(
     /paid: 2 entries.*close at 2100.*stuck.*till "bob".*negative.*till "eve"/s,

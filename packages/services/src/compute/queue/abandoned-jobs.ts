@@ -41,7 +41,10 @@ async function releaseAbandonedJobs(root: ServiceGroup): Promise<void> {
 }
 
 /** The jobs were read first, so their group has existed in this cluster. A group of that name with another outbox is a later one. */
-async function isAbandoned({ environment, stopped }: ServiceGroup, outbox: string): Promise<boolean> {
+export async function isAbandoned(
+  { environment, stopped }: Pick<ServiceGroup, 'environment' | 'stopped'>,
+  outbox: string,
+): Promise<boolean> {
   const { queryActors, rowCatalog } = environment;
   if (queryActors === undefined) return false;
   const name = outbox.slice(0, outbox.lastIndexOf('-'));

@@ -28,7 +28,7 @@ export default defineDurableActor({
     tell({ send }, name, id, method, count = 1) {
       for (let at = 0; at < count; at++) Object(send(name, id))[method](at);
     },
-    ask: ({ send }, name, id, method) => Object(send(name, id, { reply: 'answered' }))[method](),
+    ask: ({ send }, name, id, method) => Object(send(name, id, { reply: 'answered' }))[method](''),
     order({ enqueue }, count) {
       for (let at = 0; at < count; at++) enqueue('mail', at, { reply: 'answered' });
     },

@@ -1,7 +1,9 @@
 /** What readers and operators see of actors, on the log and on rows. One instance writes, and another one looks. */
+import { environmentOf } from '@quorate/consensus/internal';
 import { Jobs } from '@quorate/services';
 import { findRunningActors } from '@quorate/services/internal';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { isAbandoned } from '../../../src/compute/queue/abandoned-jobs.ts';
 import { patient, type RealPostgres, Site, times } from '../site.ts';
 import { farMs, homes, inspect, openBoards, startBoards, storageOf } from './boards.ts';
 
@@ -40,7 +42,9 @@ describe.concurrent.each(homes)('on the %s', (home) => {
     [a, b] = await Promise.all([start(), start()]);
   });
 
-  test('the health and the metrics name a stuck message and a waiting job, until they move', async () => {
+  test('the health and the metrics name a stuck message and a waiting job, until they move', {
+    tags: ['long'],
+  }, async () => {
     const stalled = await openBoards(a.cluster, 'stalled');
     await stalled.at('ada', patient).tell('stalled', 'böb', 'fail');
     await stalled.at('ada', patient).order(2);
@@ -85,6 +89,10 @@ describe.concurrent.each(homes)('on the %s', (home) => {
     await own.at('ada', patient).tell('removed', 'bob', 'fail');
     const next = stepping(other.watch('ada', soon));
     await next();
+    await own.at('bea', patient).order(1);
+    const outbox = (await own.pending('bea', patient)).jobs[0]?.id.replace(/-1$/, '') ?? '';
+    const queues = { environment: environmentOf(b.cluster), stopped: b.cluster.stopped };
+    expect(await isAbandoned(queues, outbox)).toBe(false);
     const gone = { code: 'ERR_NOT_FOUND' };
     expect(await a.cluster.removeGroup('removed', patient)).toBe(true);
     expect(a.warnings.join()).toContain('"removed": removing the group deletes 1 waiting message(s)');
@@ -98,6 +106,7 @@ describe.concurrent.each(homes)('on the %s', (home) => {
     expect(await keysOf(again.entries('ada', 'lines', patient))).toEqual([1]);
     expect((await again.pending('bob', patient)).messages).toEqual([]);
     await expect(own.get('ada', patient)).rejects.toMatchObject(gone);
+    expect(await isAbandoned(queues, outbox)).toBe(true);
   });
 
   test('a watch sees creations, changes by either instance, by a timer and of a collection alone, and the removal', async () => {

@@ -8,7 +8,9 @@ import { farMs, homes, inspect, openBoards, startBoards, storageOf } from './boa
 const eventually = <T>(check: () => Promise<T>) =>
   vi.waitFor(check, { timeout: patient.timeoutMs, interval: 500 });
 
-test.concurrent('an idle instance with several definitions, jobs and watches sends at most twice the statements of the log', async () => {
+test.concurrent('an idle instance with several definitions, jobs and watches sends at most twice the statements of the log', {
+  tags: ['long'],
+}, async () => {
   await using site = new Site();
   const server = await site.server('fsync=off', 'log_statement=all', 'log_parameter_max_length=0');
   const names = ['one', 'two', 'three'];
@@ -48,7 +50,9 @@ describe.concurrent('an instance on rows', () => {
   });
   afterAll(() => site[Symbol.asyncDispose]());
 
-  test('names late timers, a message to an unknown definition, and a long transaction', async () => {
+  test('names late timers, a message to an unknown definition, and a long transaction', {
+    tags: ['long'],
+  }, async () => {
     const session = await site.session(server);
     await session.query('BEGIN ISOLATION LEVEL REPEATABLE READ');
     const [{ pid }] = (await session.query('SELECT pg_backend_pid() AS pid')).rows;
@@ -64,7 +68,7 @@ describe.concurrent('an instance on rows', () => {
       expect(await cluster.health(patient)).toMatchObject({
         status: 'degraded',
         problems: expect.arrayContaining([
-          expect.stringMatching(/has timers of the actors "retired" that are 1\d\d s late/),
+          expect.stringMatching(/has timers of the actors "retired" that are \d{3} s late/),
           expect.stringMatching(/a message to an unknown definition .*\(message \d+ to typo "bob"\)/),
         ]),
         warnings: [
@@ -101,6 +105,7 @@ describe.concurrent('an instance on rows', () => {
       waitingMessages: 70,
       estimated: ['actors'],
     });
+    expect(await cluster.prometheus(patient)).toContain('quorate_actors{definition="large"} 1200');
 
     const kind = await kindOf('large');
     await cluster.removeGroup('large', patient);

@@ -2,6 +2,9 @@
 import { kindsMax } from './catalog.ts';
 import { isLate, s } from './dialect.ts';
 
+/** A cursor stays this far behind, for slower clocks and commits in flight. */
+const marginMs = 20_000;
+
 const wakesThat = (areClaimed: string) =>
   `FROM ${s}.actor_wakes WHERE kind = k AND (claimer IS NOT NULL) = ${areClaimed} AND due >= low`;
 
@@ -24,7 +27,7 @@ BEGIN
   job := coalesce((SELECT number FROM ${s}.actor_jobs WHERE kind = k AND stage = 1 AND number > job ORDER BY number LIMIT 1),
     (SELECT number FROM ${s}.actor_jobs WHERE kind = k AND stage = 0 ORDER BY number LIMIT 1));
   RETURN jsonb_build_object('timerMs', least(wake_due, claim_since), 'message', message, 'job', job,
-    'fromMs', greatest(low, least(wake_due, claim_due, lane_due, t)));
+    'fromMs', greatest(low, least(wake_due, claim_due, lane_due, t - ${marginMs})));
 END $$;
 
 -- What holds back the vacuum of this database most. Every role may read these columns, unless an administrator has hidden them.
