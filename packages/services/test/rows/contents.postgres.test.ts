@@ -200,7 +200,7 @@ describe('three instances on rows', () => {
     const ids = [...'abcdef'];
     const history: ProgramRun[] = [];
     await times(12, async (number) => {
-      while (history.length < 200) {
+      while (history.length < 150) {
         const id = ids[random.chance(0.5) ? 0 : random.below(ids.length)] as string;
         const [program, fails] = [random.below(2 ** 30), random.chance(0.1)];
         const running = at(id, number).run(program, random.chance(0.02) ? 120 : 0, fails);

@@ -62,7 +62,8 @@ export class Batch {
         change !== undefined ||
         view.left.has(id) ||
         (isWake && !keepsMail && dueTimeOf(actor) > view.wall.nowMs);
-      if (turn === 'own' && isDone && !held.has(id) && !entries?.discarded && !loaded.keepsTurn)
+      const hasPlace = turn === 'own' || entries?.hasFetched;
+      if (hasPlace && isDone && !held.has(id) && !entries?.discarded && !loaded.keepsTurn)
         this.rows.passed.push(textKey(id));
     }
     for (const id of held) this.rows.held.push(textKey(id));

@@ -45,6 +45,11 @@ export class EntryFetcher {
     this.#known.add(misses.spans, loaded);
   }
 
+  /** If so, this instance may have joined the queue at the actor after the load. */
+  get hasFetched(): boolean {
+    return this.#trips > 0;
+  }
+
   /** A slow handler can go on asking. @returns what the next load of the actor should know */
   endRound(): Misses | undefined {
     this.#isRoundOver = true;
