@@ -111,7 +111,10 @@ function clientsOf(nodes: readonly NodeMetrics[]): { readonly clients?: Clients 
 async function statusOnStore({ store }: StoreData, limits: Limits): Promise<Status> {
   const { reportOnStore, storeReportLines } = await import('../store-report.ts');
   const report = await reportOnStore(store, { verifies: false, timeoutMs: storeMsMax, ...limits });
-  const rollbackTo = await rollbackOf(report.instances.map(({ formatsInUse }) => formatsInUse));
+  // The releases up to 0.5.0 refuse rows, whatever formats the log has.
+  const rollbackTo = report.actors
+    ? []
+    : await rollbackOf(report.instances.map(({ formatsInUse }) => formatsInUse));
   return {
     report: { ...report, rollbackTo },
     lines: storeReportLines(report, rollbackLines(rollbackTo)),
