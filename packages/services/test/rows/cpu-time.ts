@@ -20,8 +20,8 @@ export function serverPidIn(data: string): number {
 }
 
 /** The cores that this process and its descendants have used, on average. */
-export function coresUsed(): string {
-  return (cpuMsBelow(process.pid) / 1_000 / process.uptime()).toFixed(2);
+export function coresUsed(): number {
+  return cpuMsBelow(process.pid) / 1_000 / process.uptime();
 }
 
 function describe(pid: number): { pid: number; parent: number; ticks: number }[] {

@@ -14,7 +14,7 @@ type Rooms = DurableActors<
   { post(actor: unknown, neighbor: string): void }
 >;
 
-const [roomCount, callsPerSecond, samplesPerThird] = [2_000, 300, 8];
+const [roomCount, callsPerSecond, samplesPerThird] = [2_000, 200, 8];
 /** From the second third to the last, a figure that is proportional to all calls so far grows by half or more. */
 const growthMax = 1.25;
 const noiseMb = 1;
@@ -56,7 +56,7 @@ export async function steady(site: Site, minutes: number): Promise<void> {
 
   const thirds = [0, 1, 2].map((at) => samples.slice(at * samplesPerThird, (at + 1) * samplesPerThird + 1));
   console.log(
-    `The run took ${coresUsed()} cores. A figure may grow by a factor of ${growthMax} in the last third.`,
+    `The run took ${coresUsed().toFixed(2)} cores. A figure may grow by a factor of ${growthMax} in the last third.`,
   );
   judge(thirds.map(workOf), 0);
   judge(thirds.map(peaksOf), noiseMb);

@@ -1,10 +1,28 @@
-/** Paced calls and reads at three instances, while a seed chooses what happens to them and to the database. */
+/** Paced calls, reads and sagas at three instances, while a seed chooses what happens to them and to the database. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '@quorate/core';
-import type { Address } from '../../../consensus/test/platform/stores/postgres/address.ts';
-import { type Operation, type Tally, violationsOf } from './audit-verdict.ts';
-import { Child } from './child.ts';
-import { breaksIn, makeSynchronous, onRows, patient, type RealPostgres, Site, times, until } from './site.ts';
+import type { Address } from '../../../../consensus/test/platform/stores/postgres/address.ts';
+import { Child } from '../child.ts';
+import { coresUsed } from '../cpu-time.ts';
+import {
+  breaksIn,
+  makeSynchronous,
+  onRows,
+  patient,
+  type RealPostgres,
+  Site,
+  times,
+  until,
+} from '../site.ts';
+import {
+  type Cause,
+  type Operation,
+  type Tally,
+  type Trails,
+  trailOfFate,
+  violationsOf,
+  wrongTrails,
+} from './verdict.ts';
 
 export const allFaults = ['kill', 'freeze', 'cut', 'lose answers', 'crash', 'promote'] as const;
 type Fault = (typeof allFaults)[number];
@@ -18,8 +36,9 @@ export interface AuditPlan {
   readonly plant?: string;
 }
 
-const tallyModule = new URL('./modules/tally.mjs', import.meta.url);
-const [instances, callers, pauseMsMax] = [3, 4, 400];
+const appModule = new URL('./app.mjs', import.meta.url);
+const [instances, callers, pauseMsMax, orderPauseMsMax] = [3, 2, 500, 2_000];
+const coresMax = 0.45;
 /** The actors change, so that their lists stay short. */
 const tokensPerGeneration = 400;
 const refusals = ['ERR_NO_QUORUM', 'ERR_OVERLOADED'];
@@ -30,11 +49,15 @@ class Audit {
   readonly counts: Record<string, number> = {};
   isOver = false;
   primary: RealPostgres;
+  /** As the server names it. */
+  version = '';
   readonly #site: Site;
   readonly #address: Address;
+  readonly #causes = new Map<string, Cause>();
   readonly #children: Child[] = [];
   #standby: RealPostgres | undefined;
   #tokens = 0;
+  #isResting = false;
 
   constructor(site: Site, primary: RealPostgres, address: Address) {
     this.#site = site;
@@ -48,7 +71,7 @@ class Audit {
   }
 
   async launch(at: number): Promise<void> {
-    const child = this.#site.own(new Child(onRows(this.#address), tallyModule));
+    const child = this.#site.own(new Child(onRows(this.#address), appModule));
     await child.ready;
     this.#children[at] = child;
   }
@@ -56,8 +79,28 @@ class Audit {
   /** Two operations on one actor begin together, so that a light load has conflicts too. */
   async keepCalling(random: Random): Promise<void> {
     for (; !this.isOver; await sleep(random.below(pauseMsMax))) {
+      if (this.#isResting) continue;
       const id = `${Math.floor(this.#tokens / tokensPerGeneration)}/${random.below(4)}`;
       await times(2, () => (random.chance(0.3) ? this.#read(id, random) : this.#add(id, random)));
+    }
+  }
+
+  async keepOrdering(random: Random): Promise<void> {
+    const fates = Object.entries(trailOfFate);
+    for (let number = 0; !this.isOver; await sleep(random.below(orderPauseMsMax))) {
+      if (this.#isResting) continue;
+      const [id, [fate, trail]] = [
+        `order ${++number}`,
+        fates[number % fates.length] as (typeof fates)[number],
+      ];
+      const outcome = await this.#any(random)
+        .ask('place', id, { timeoutMs: 2_000 }, fate)
+        .then(
+          () => 'acknowledged' as const,
+          (error) => (this.#isRefusal(error) ? ('refused' as const) : ('unknown' as const)),
+        );
+      this.#causes.set(id, { outcome, trail });
+      this.#count(`order ${outcome}`);
     }
   }
 
@@ -83,12 +126,29 @@ class Audit {
     await sleep(500 + random.below(2_000));
   }
 
+  /** A long run keeps to its share of a core by pauses, so that each fault still meets the full load. */
+  async rest(endMs: number): Promise<void> {
+    const isAhead = (): boolean => performance.now() < endMs && coresUsed() > coresMax;
+    if (!isAhead()) return;
+    this.#isResting = true;
+    for (let seconds = 0; seconds < 30 && isAhead(); seconds++) await sleep(1_000);
+    this.#isResting = false;
+    await sleep(orderPauseMsMax);
+  }
+
   async judge(): Promise<void> {
+    const reader = this.#children[0] as Child;
     for (const [id, history] of this.histories) {
-      const final = await this.#children[0]?.ask<Tally | undefined>('get', id, patient);
+      const final = await reader.ask<Tally | undefined>('get', id, patient);
       for (const line of violationsOf(history, final ?? { tokens: [], waiting: [], passed: [] }))
         this.violations.push(`${id}: ${line}`);
+      this.#causes.set(id, { outcome: 'acknowledged', trail: final?.tokens ?? [] });
     }
+    // Messages and jobs may still be on their way. A run that has already failed does not wait for them.
+    const deadlineMs = performance.now() + (this.violations.length === 0 ? patient.timeoutMs : 0);
+    const check = async () => wrongTrails(this.#causes, await reader.ask<Trails>('trails'));
+    while ((await check()).length > 0 && performance.now() < deadlineMs) await sleep(1_000);
+    this.violations.push(...(await check()));
     if ((await breaksIn(this.primary)) > 0) this.violations.push('a break was recorded');
   }
 
@@ -168,20 +228,24 @@ export async function audit({
   seconds,
   faults,
   plant,
-}: AuditPlan): Promise<Pick<Audit, 'violations' | 'counts'>> {
+}: AuditPlan): Promise<Pick<Audit, 'violations' | 'counts' | 'version'>> {
   await using site = new Site();
   const random = seededRandom(seed);
   const first = await site.server();
   await first.set('wal_retrieve_retry_interval', '200');
   const run = new Audit(site, first, await site.address(first));
+  run.version = await first.sql('SHOW server_version');
   if (faults.includes('promote')) await run.addStandby();
   await times(instances, (at) => run.launch(at));
   if (plant !== undefined) await first.sql(plant);
-  const load = times(callers, (at) => run.keepCalling(random.fork(`caller ${at}`)));
+  const load = Promise.all([
+    times(callers, (at) => run.keepCalling(random.fork(`caller ${at}`))),
+    run.keepOrdering(random.fork('orders')),
+  ]);
   const endMs = performance.now() + 1_000 * seconds;
   try {
     do {
-      for (const left = [...faults]; left.length > 0; )
+      for (const left = [...faults]; left.length > 0; await run.rest(endMs))
         await run.inflict(left.splice(random.below(left.length), 1)[0] as Fault, random);
     } while (performance.now() < endMs && run.violations.length === 0);
   } finally {

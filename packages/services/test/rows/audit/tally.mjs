@@ -1,12 +1,14 @@
-/** The actor of the audit. Its list shows the order of its calls, and its timer has to pass each token once. */
+/** Its list shows the order of its calls. Its timer has to pass each token once, and a journal has to get them in that order. */
 import { defineDurableActor } from '@quorate/services';
 
 export default defineDurableActor({
   state: { tokens: [], waiting: [], passed: [] },
   timers: { pass: ({ state }) => void state.passed.push(...state.waiting.splice(0)) },
   methods: {
-    add({ state, nowMs, setTimer }, token) {
+    add({ id, state, nowMs, setTimer, send }, token) {
       if (state.waiting.push(token) === 1) setTimer('pass', nowMs + 300);
+      if (id.endsWith('/0')) send('journal', 'relay').forward('tokens', id, token);
+      else send('journal', 'tokens').hear(id, token);
       return state.tokens.push(token);
     },
     look: ({ state }) => state,

@@ -1,4 +1,4 @@
-/** Judges the history of one actor of the audit by its final list, which is the only order that its calls can have had. */
+/** Judges what the callers of the audit have seen by what the actors hold at its end. */
 
 export interface Tally {
   readonly tokens: readonly number[];
@@ -17,7 +17,7 @@ export interface Operation {
   readonly endedAtMs: number;
 }
 
-/** @param final after all timers have run */
+/** The list of a tally, after all timers have run, is the only order that its calls can have had. */
 export function violationsOf(history: readonly Operation[], { tokens, waiting, passed }: Tally): string[] {
   const violations: string[] = [];
   if (new Set(tokens).size < tokens.length) violations.push('a call has counted twice');
@@ -43,4 +43,31 @@ export function violationsOf(history: readonly Operation[], { tokens, waiting, p
     latestBeginMs = Math.max(latestBeginMs, beganAtMs);
   }
   return violations;
+}
+
+/** For each tally, the tokens in the journal. For each order, its steps, its lines in the journals, and its parcels. */
+export type Trails = ReadonlyMap<string, readonly (string | number)[]>;
+
+export const trailOfFate = {
+  'sold out': ['placed', 'sold out'],
+  declined: ['placed', 'reserved', 'declined', 'reserve', 'release'],
+  undeliverable: ['placed', 'reserved', 'charged', 'undeliverable', 'reserve', 'release', 'charge', 'refund'],
+  shipped: ['placed', 'reserved', 'charged', 'shipped', 'reserve', 'charge', 'parcel'],
+} as const;
+
+/** What the calls of an actor have to leave behind: all of the trail, none of it, or with an unknown outcome either. */
+export interface Cause {
+  readonly outcome: Operation['outcome'];
+  readonly trail: readonly (string | number)[];
+}
+
+export function wrongTrails(causes: ReadonlyMap<string, Cause>, trails: Trails): string[] {
+  return [...causes].flatMap(([id, { outcome, trail }]) => {
+    const found = trails.get(id) ?? [];
+    const hasCounted = outcome === 'unknown' ? found.length > 0 : outcome === 'acknowledged';
+    const wanted = hasCounted ? trail : [];
+    return found.join() === wanted.join()
+      ? []
+      : `${id}: its messages and jobs have left [${found}] instead of [${wanted}]`;
+  });
 }

@@ -1,7 +1,11 @@
-/** The audit of actors in rows. `QUORATE_AUDIT_SECONDS` and `QUORATE_AUDIT_SEED` make it longer, and another one. */
+/**
+ * The audit of actors in rows. `QUORATE_AUDIT_SECONDS` and `QUORATE_AUDIT_SEED` make it longer, and another one. It uses
+ * the PostgreSQL whose `initdb` comes first on the `PATH`.
+ */
 import { expect, test } from 'vitest';
+import { coresUsed } from '../cpu-time.ts';
 import { allFaults, audit } from './audit.ts';
-import { type Operation, violationsOf } from './audit-verdict.ts';
+import { type Operation, violationsOf, wrongTrails } from './verdict.ts';
 
 const { QUORATE_AUDIT_SECONDS = 0, QUORATE_AUDIT_SEED = 1 } = process.env;
 const [seconds, seed] = [Number(QUORATE_AUDIT_SECONDS), Number(QUORATE_AUDIT_SEED)];
@@ -9,13 +13,14 @@ const [seconds, seed] = [Number(QUORATE_AUDIT_SECONDS), Number(QUORATE_AUDIT_SEE
 const replacing = (routine: string, text: string, by: string): string =>
   `DO $do$ BEGIN EXECUTE replace(pg_get_functiondef('quorate.${routine}'::regproc), '${text}', '${by}'); END $do$`;
 
-test.concurrent('each acknowledged call counts once under faults, in a linearizable order', {
+test.concurrent('each acknowledged call, message and job counts once under faults, and in order', {
   timeout: 1_000 * (seconds + 300),
 }, async () => {
-  const { violations, counts } = await audit({ seed, seconds, faults: allFaults });
-  if (seconds > 0) console.log(counts);
+  const { violations, counts, version } = await audit({ seed, seconds, faults: allFaults });
+  if (seconds > 0) console.log(`PostgreSQL ${version}, ${coresUsed().toFixed(2)} cores`, counts);
   expect(violations).toEqual([]);
-  expect(counts['add acknowledged']).toBeGreaterThan(50);
+  expect(counts['add acknowledged']).toBeGreaterThan(30);
+  expect(counts['order acknowledged']).toBeGreaterThan(4);
 });
 
 test.concurrent.each([
@@ -34,7 +39,7 @@ test.concurrent.each([
     replacing('actor_store_1', 'AND l.version = c.base FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
   ],
 ])('the audit finds %s', { tags: ['long'] }, async (_, finding, plant) => {
-  const { violations } = await audit({ seed, seconds: 0, faults: Array(4).fill('lose answers'), plant });
+  const { violations } = await audit({ seed, seconds: 0, faults: Array(6).fill('lose answers'), plant });
   expect(violations).toContainEqual(expect.stringContaining(finding));
 });
 
@@ -55,3 +60,16 @@ test('the audit finds a stale read', () => {
     });
   expect([judged(2), judged(4)]).toEqual([[], [expect.stringContaining('not linearizable')]]);
 });
+
+test.each([
+  ['acknowledged', ['1,2']],
+  ['unknown', ['', '1,2']],
+  ['refused', ['']],
+] as const)(
+  'the audit finds lost, repeated and reordered messages of a call that is %s',
+  (outcome, allowed) => {
+    const causes = new Map([['ada', { outcome, trail: [1, 2] }]]);
+    const passes = (trail: number[]): boolean => wrongTrails(causes, new Map([['ada', trail]])).length === 0;
+    expect([[], [1], [1, 2], [2, 1], [1, 2, 2]].filter(passes).map(String)).toEqual(allowed);
+  },
+);
