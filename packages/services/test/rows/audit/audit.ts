@@ -41,6 +41,8 @@ const [instances, callers, pauseMsMax, orderPauseMsMax] = [3, 2, 500, 2_000];
 const coresMax = 0.45;
 /** The actors change, so that their lists stay short. */
 const tokensPerGeneration = 400;
+/** A call of a tally sends a message from `account`, a job names its task, and most other commits take messages. */
+const textsOfCommits = ['account', '"state"', 'account', 'account', 'ship'];
 const refusals = ['ERR_NO_QUORUM', 'ERR_OVERLOADED'];
 
 class Audit {
@@ -116,9 +118,9 @@ class Audit {
     } else if (fault === 'crash') await this.primary.restart();
     else if (fault === 'promote') await this.#promote();
     else
-      for (let left = 5; left > 0; left--) {
+      for (const text of textsOfCommits) {
         if (fault === 'cut') this.#address.leadTo(this.primary);
-        else this.#address.loseAnswerTo('"state"');
+        else this.#address.loseAnswerTo(text);
         await sleep(random.below(600));
       }
     // Every instance has to serve again, and then the load gets some time.

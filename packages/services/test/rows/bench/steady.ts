@@ -1,6 +1,6 @@
 /**
  * Under a paced load with constant live data, the tables and the database's work for a call have to level off. The
- * server keeps its default autovacuum, which reaches each table every few minutes, so a short run cannot pass.
+ * server keeps its default autovacuum, which reaches each table every few minutes, so a short run says little.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,10 +14,10 @@ type Rooms = DurableActors<
   { post(actor: unknown, neighbor: string): void }
 >;
 
-const [roomCount, callsPerSecond, samplesPerThird] = [2_000, 200, 8];
+const [roomCount, callsPerSecond, samplesPerThird] = [2_000, 100, 8];
 /** From the second third to the last, a figure that is proportional to all calls so far grows by half or more. */
 const growthMax = 1.25;
-const noiseMb = 1;
+const noiseMb = 0.3;
 
 const statistics = `SELECT
   (SELECT (blks_hit + blks_read)::float FROM pg_stat_database WHERE datname = current_database()) AS buffers,
@@ -96,7 +96,7 @@ function judge(thirds: readonly Figures[], noise: number): void {
   for (const name of Object.keys(thirds[0] ?? {})) {
     const levels = thirds.map((figures) => figures[name]) as [number, number, number];
     verdict(
-      levels[2] <= growthMax * levels[1] + noise,
+      levels[2] <= Math.max(growthMax * levels[1], levels[1] + noise),
       `${name}: ${levels.map((one) => one.toFixed(1)).join(', ')}`,
     );
   }
