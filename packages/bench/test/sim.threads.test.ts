@@ -80,23 +80,19 @@ test(
   timeoutMs,
 );
 
-test(
-  '--machines simulates members on several machines, and takes no option of the other seeds',
-  { tags: ['nightly'] },
-  () => {
-    const asked = ['sim', '--machines', '--algorithm', 'multi-paxos', '--seeds', '1', '--seed', '3'];
-    const { status, stdout } = bench(asked);
-    expect(stdout).toMatch(
-      /multi-paxos: 1 of 1 seeds passed \(from seed 3\)\s+[1-9]\d* commands acknowledged/,
-    );
-    expect(status).toBe(0);
-    expect(bench([...asked, '--nodes', '5'])).toMatchObject({
-      status: 2,
-      stderr: expect.stringContaining('cannot be used with'),
-    });
-  },
-  timeoutMs,
-);
+test('--machines simulates members on several machines, and takes no option of the other seeds', {
+  tags: 'nightly',
+  timeout: timeoutMs,
+}, () => {
+  const asked = ['sim', '--machines', '--algorithm', 'multi-paxos', '--seeds', '1', '--seed', '3'];
+  const { status, stdout } = bench(asked);
+  expect(stdout).toMatch(/multi-paxos: 1 of 1 seeds passed \(from seed 3\)\s+[1-9]\d* commands acknowledged/);
+  expect(status).toBe(0);
+  expect(bench([...asked, '--nodes', '5'])).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('cannot be used with'),
+  });
+});
 
 test('--lifecycle simulates an app and its operator, with the algorithm of the seed or a variant', {
   tags: 'nightly',

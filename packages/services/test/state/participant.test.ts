@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import {
   type Command,
   commandKind,
@@ -79,7 +80,7 @@ async function runTransactions(seed: number, restores: boolean): Promise<string[
   return told;
 }
 
-test.each([1, 2])(
+test.each(oneInCi([1, 2]))(
   'a replica that restores snapshots goes on like one that never does, seed %i',
   async (seed) => {
     expect(await runTransactions(seed, true)).toEqual(await runTransactions(seed, false));

@@ -2,6 +2,7 @@
 /** One machine has a line of 5 Mbit/s. What it needs crosses that line once, and the leader stays. */
 import { invariant, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { MachinesRun } from '../../src/machines/machines-run.ts';
 import { beginChange } from '../../src/machines/member-changes.ts';
 import { clusterOf } from '../../src/processes/checked-calls.ts';
@@ -24,7 +25,7 @@ function expectOnce({ bytes }: { bytes: number }, copies = 1): void {
   expect(bytes / (copies * needed)).toBeLessThan(1.2);
 }
 
-describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
+describe.each(oneInCi(['raft', 'multi-paxos']))('%s', (algorithm) => {
   function play(script: (run: MachinesRun) => Promise<void>, snapshotEveryBytes = 2 ** 30): Promise<void> {
     const tuning = { snapshotEveryBytes, segmentBytes: 2 ** 20 };
     return new MachinesRun({ algorithm, seed: 1, tuning }).play(async (run) => {

@@ -1,6 +1,7 @@
 // @module-tag slow
 /** Random seeds notice each guard that is taken out of a protocol, within few of them. */
 import { expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { type PlantedBug, plantedBugs } from '../../src/seeds/planted-bugs.ts';
 import { simulate } from '../../src/seeds/simulate.ts';
 
@@ -38,7 +39,7 @@ async function firstViolation(
 
 for (const plantedBug of Object.keys(plantedBugs) as PlantedBug[]) {
   const seedsMax = seedsMaxOf[plantedBug] ?? seedsMaxDefault;
-  test.each(['raft', 'multi-paxos'] as const)(
+  test.each(oneInCi(['raft', 'multi-paxos'] as const))(
     `%s with ${plantedBug} is noticed within ${seedsMax} seeds`,
     async (algorithm) => {
       expect(
