@@ -42,6 +42,7 @@ test('schema, restore, status, inspect, serve, the console, keys and backup work
     'GRANT USAGE ON SCHEMA app TO shop',
     'GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA app TO shop',
   );
+  expect(await server.sql("SELECT to_regclass('app.actor_states')")).toBe('app.actor_states');
   expect(await run('restore in')).toMatchObject(success('/app in PostgreSQL'));
   expect(await run('get greeting')).toMatchObject(success('hello'));
 

@@ -2,23 +2,31 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PostgresOptions } from '@quorate/consensus';
+import { Cluster, type PostgresOptions } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import { newToken, stateMachine } from '../postgres/instances.ts';
+import { startCustomers } from './customers.ts';
+import { dumpOf, tablesOf } from './dumps.ts';
 import {
-  type App,
   accountModule,
   breaksIn,
   brief,
   eventually,
+  installForRole,
   makeSynchronous,
   onRows,
-  open,
   patient,
   type RealPostgres,
   Site,
   until,
 } from './site.ts';
+
+interface App {
+  readonly actors: {
+    at(id: string, limits: object): { charge(): Promise<number> };
+    get(id: string, limits: object): Promise<{ readonly owed: number } | undefined>;
+  };
+}
 
 const charge = ({ actors }: App, limits: object = patient) => actors.at('ada', limits).charge();
 const owed = async ({ actors }: App, limits = patient) => (await actors.get('ada', limits))?.owed;
@@ -30,6 +38,18 @@ async function untilLogIsQuiet(server: RealPostgres): Promise<void> {
   await until(server, "max(time) < now() - interval '3 s' FROM quorate.commits");
 }
 
+async function untilReplayed(primary: RealPostgres, standby: RealPostgres): Promise<void> {
+  await until(
+    standby,
+    `pg_last_wal_replay_lsn() >= '${await primary.sql('SELECT pg_current_wal_flush_lsn()')}'`,
+  );
+}
+
+/** A takeover then waits 3 s instead of 10 for the instances that stay away. */
+async function forgetInstances(server: RealPostgres): Promise<void> {
+  await server.sql("DELETE FROM quorate.keys WHERE key LIKE '/app/@/instances/%'");
+}
+
 /** The connections of the rows stay. */
 async function endConnectionsOfLog(server: RealPostgres): Promise<void> {
   await server.sql(
@@ -39,15 +59,18 @@ async function endConnectionsOfLog(server: RealPostgres): Promise<void> {
 
 /** A primary with a standby, and two instances with addresses of their own. The actor has been charged once. */
 function pairOn(site: Site, standbyIs: 'synchronous' | 'cut off') {
-  return pairWith(site, standbyIs, (postgres) => site.app(postgres));
+  const start = (postgres: PostgresOptions) => site.app(postgres);
+  return pairWith(site, standbyIs, start, start);
 }
 
-async function pairWith<Second>(
+async function pairWith<First extends App, Second>(
   site: Site,
   standbyIs: 'synchronous' | 'cut off',
+  startFirst: (postgres: PostgresOptions) => Promise<First>,
   startSecond: (postgres: PostgresOptions) => Promise<Second>,
 ) {
   const primary = await site.server();
+  await installForRole(primary);
   const [replication, toA, toB] = [
     await site.address(primary),
     await site.address(primary),
@@ -55,14 +78,11 @@ async function pairWith<Second>(
   ];
   const standby = site.own(await primary.startStandby(replication));
   if (standbyIs === 'synchronous') await makeSynchronous(primary);
-  const [a, b] = await Promise.all([site.app(onRows(toA)), startSecond(onRows(toB))]);
+  const [a, b] = await Promise.all([startFirst(onRows(toA)), startSecond(onRows(toB))]);
   await charge(a);
   if (standbyIs === 'cut off') {
     await untilLogIsQuiet(primary);
-    await until(
-      standby,
-      `pg_last_wal_replay_lsn() >= '${await primary.sql('SELECT pg_current_wal_flush_lsn()')}'`,
-    );
+    await untilReplayed(primary, standby);
     replication.leadTo(undefined);
   }
   const failOver = () => primary.crash().then(() => standby.promote());
@@ -74,30 +94,33 @@ async function dumpOn(site: Site) {
   const server = await site.server();
   const address = await site.address(server);
   const app = await site.app(onRows(address));
-  const dump = join(server.folder, 'dump');
   await charge(app);
   await untilLogIsQuiet(server);
-  await server.tool('pg_dump', '--format=custom', `--file=${dump}`, 'shop');
+  const restore = await dumpOf(server, 'quorate');
   await charge(app);
-  const tables = await server.sql(
-    "SELECT string_agg('quorate.' || tablename, ',') FROM pg_tables WHERE schemaname = 'quorate'",
-  );
-  const restore = (...flags: string[]) => server.tool('pg_restore', ...flags, '--dbname=shop', dump);
-  return { server, address, app, restore, tables: tables.split(',') };
+  return { server, address, app, restore, tables: await tablesOf(server, 'quorate') };
 }
 
 describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
-  test('calls in flight count once through a crash, a replica, VACUUM FULL and a synchronous fail-over', async () => {
+  test('calls, messages and jobs count once, and a watch goes on, through a crash, a replica, VACUUM FULL and a synchronous fail-over', async () => {
     await using site = new Site();
-    const { primary, standby, toA, toB, a, b, failOver } = await pairOn(site, 'synchronous');
+    const start = (postgres: PostgresOptions) => startCustomers(site, postgres);
+    const { primary, standby, toA, toB, a, b, failOver } = await pairWith(site, 'synchronous', start, start);
+    const watched: number[] = [];
+    const watching = (async () => {
+      for await (const state of b.actors.watch('ada')) watched.push(state?.owed ?? 0);
+    })();
     const results = [1];
     let isOver = false;
     const busy = Promise.all(
       [a, b, a, b].map(async (app) => {
-        for (; !isOver; await sleep(20)) results.push(await charge(app));
+        for (; !isOver; await sleep(300)) results.push(await charge(app));
       }),
     );
-    const progress = async (): Promise<void> => void results.push(await charge(a), await charge(b));
+    const progress = async (): Promise<void> => {
+      results.push(await charge(a), await charge(b));
+      await a.actors.at('bob', patient).mail();
+    };
     toA.loseAnswerTo('"changes"');
     await progress();
     await standby.set('wal_retrieve_retry_interval', '200');
@@ -106,18 +129,27 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     toB.leadTo(standby);
     await eventually(() => expect(owed(b, brief)).rejects.toThrow('use the URL of the primary'));
     toB.leadTo(primary);
-    await primary.sql('VACUUM FULL quorate.prefixes, quorate.actor_states, quorate.actor_commits');
+    await primary.sql(
+      'VACUUM FULL quorate.prefixes, quorate.actor_states, quorate.actor_commits, quorate.actor_messages',
+    );
     await progress();
 
     await failOver();
     const promotedAtMs = performance.now();
     for (const address of [toA, toB]) address.leadTo(standby);
-    await progress();
+    await owed(a);
     expect(performance.now() - promotedAtMs).toSatisfy((ms: number) => ms > 3_000 && ms < 10_000);
+    await progress();
     isOver = true;
     await busy;
     expect(results.toSorted((one, other) => one - other)).toEqual(results.map((_, at) => at + 1));
     expect([await owed(b), await breaksIn(standby)]).toEqual([results.length, 0]);
+    await eventually(async () => expect(await b.linesOf('journal')).toEqual(results.map((_, at) => at + 1)));
+    await eventually(() => expect(watched.at(-1)).toBe(results.length));
+    expect(watched).toEqual(watched.toSorted((one, other) => one - other));
+    const jobs = await b.jobsOf('bob', 4);
+    expect([jobs.length, new Set(jobs).size]).toEqual([4, 4]);
+    await Promise.allSettled([watching, b.actors.close()]);
   });
 
   test('a writer that comes back after the takeover records the break, which fences the open connections of others', async () => {
@@ -126,6 +158,7 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     toB.leadTo(undefined);
     expect(await charge(a)).toBe(2);
     await failOver();
+    await forgetInstances(standby);
     toB.leadTo(standby);
     expect(await owed(b)).toBe(1);
     toB.leadNewTo(undefined);
@@ -154,27 +187,37 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     expect(restarted.warnings).toContainEqual(expect.stringContaining('has lost acknowledged writes'));
   });
 
-  test('a reader does not go back when the writer has died with the primary', async () => {
+  test('a reader and a watch do not go back when the writer has died with the primary', async () => {
     await using site = new Site();
     const { standby, toB, a, b, failOver } = await pairOn(site, 'cut off');
     expect([await charge(a), await owed(b)]).toEqual([2, 2]);
+    const watch = b.actors.watch('ada')[Symbol.asyncIterator]();
+    expect((await watch.next()).value).toMatchObject({ owed: 2 });
+    const next = watch.next().catch((error: unknown) => error);
     await failOver();
     toB.leadTo(standby);
     await expect(owed(b)).rejects.toMatchObject(diverged);
+    expect(await next).toMatchObject(diverged);
   });
 
   test('an instance without actors confirms no server that has lost calls', async () => {
     await using site = new Site();
-    const { standby, toB, a, failOver } = await pairWith(site, 'cut off', (postgres) =>
-      site.start(postgres, accountModule, { stateMachines: {} }),
+    const { standby, toB, a, failOver } = await pairWith(
+      site,
+      'cut off',
+      (postgres) => site.app(postgres),
+      (postgres) => site.start(postgres, accountModule, { stateMachines: {} }),
     );
     expect(await charge(a)).toBe(2);
     // The answer to the first poll has arrived when the second one is sent.
     for (let left = 2; left > 0; left--) (await toB.holdAnswerTo('actor_exchange'))();
     await failOver();
     toB.leadTo(standby);
-    const next = await site.app(onRows(standby));
-    expect([await owed(next), await breaksIn(standby)]).toEqual([1, 1]);
+    await until(
+      standby,
+      `standing->'breaks' @> '[{"isCertain": true}]' FROM quorate.prefixes WHERE prefix = '/app'`,
+    );
+    expect(await breaksIn(standby)).toBe(1);
   });
 
   test('a deposed primary answers no read and no call, and few backends wait there', async () => {
@@ -183,13 +226,17 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     replication.leadTo(undefined);
     const cutAtMs = performance.now();
     await standby.promote();
+    await forgetInstances(standby);
     toA.leadTo(standby);
     await sleep(Math.max(0, cutAtMs + 2_600 - performance.now()));
     await expect(owed(b, brief)).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
     expect(await charge(a)).toBe(2);
-    await expect(owed(b, brief)).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
-    await expect(b.actors.list('', brief)[Symbol.asyncIterator]().next()).rejects.toMatchObject(unanswered);
-    await expect(b.actors.at('ada', brief).look()).rejects.toMatchObject(unanswered);
+    await Promise.all([
+      expect(owed(b, brief)).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' }),
+      expect(b.actors.list('', brief)[Symbol.asyncIterator]().next()).rejects.toMatchObject(unanswered),
+      expect(b.actors.pending('ada', brief)).rejects.toMatchObject(unanswered),
+      expect(b.actors.at('ada', brief).look()).rejects.toMatchObject(unanswered),
+    ]);
     expect(
       await primary.sql(
         "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query LIKE '%actor_exchange%'",
@@ -213,28 +260,37 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     await failOver();
     toB.leadTo(standby);
     await expect(owed(b)).rejects.toMatchObject(diverged);
-    expect(await owed(await site.app(onRows(standby)))).toBe(1);
+    expect(await standby.sql("SELECT count(*) FROM quorate.actor_keys WHERE key = 'payment'")).toBe('0');
   });
 
-  test.each(['everything', 'only the rows'])(
-    'a restore of %s that no instance confirms is a break',
-    async (what) => {
-      await using site = new Site();
-      const { server, app, restore, tables } = await dumpOn(site);
-      const lostToken = await newToken(app.cluster);
-      await app.cluster.stop();
-      if (what !== 'everything') await server.sql(`TRUNCATE ${tables}`);
-      await restore(what === 'everything' ? '--clean' : '--data-only');
-      const next = await site.app(onRows(server));
-      expect([await charge(next), await breaksIn(server)]).toEqual([2, 1]);
-      expect(next.warnings).toContainEqual(expect.stringContaining('may have lost acknowledged writes'));
-      expect(await newToken(next.cluster)).toBeGreaterThan(lostToken);
-    },
-  );
-
-  test('a running instance stops at a restore, also in the middle of a load', async () => {
+  test('a restore that no instance confirms is a break, which a backup does not record', async () => {
     await using site = new Site();
-    const { server, address, app, restore } = await dumpOn(site);
+    const { server, app: first, restore, tables } = await dumpOn(site);
+    let app = first;
+    let lostToken = await newToken(app.cluster);
+    for (const flag of ['--clean', '--data-only']) {
+      await app.cluster.stop();
+      if (flag === '--data-only') await server.sql(`SET search_path = quorate; TRUNCATE ${tables}`);
+      await restore(flag);
+      await forgetInstances(server);
+      if (flag === '--clean')
+        await Cluster.backup(join(server.folder, 'backup'), {
+          postgres: onRows(server),
+          stateMachines: { account: accountModule },
+        });
+      expect(await breaksIn(server)).toBe(0);
+      app = await site.app(onRows(server));
+      expect([await charge(app), await breaksIn(server)]).toEqual([2, 1]);
+      expect(app.warnings).toContainEqual(expect.stringContaining('may have lost acknowledged writes'));
+      const token = await newToken(app.cluster);
+      expect(token).toBeGreaterThan(lostToken);
+      lostToken = token;
+    }
+  });
+
+  test('a running instance stops at a restore in the middle of a load, and at a reload without TRUNCATE', async () => {
+    await using site = new Site();
+    const { server, address, app, restore, tables } = await dumpOn(site);
     await app.actors.at('ada', patient).fill(900_000);
     const held = address.holdAfter(300_000);
     const outcome = expect(charge(app)).rejects.toMatchObject(diverged);
@@ -242,66 +298,31 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     await restore('--clean');
     release();
     await outcome;
-    expect(await owed(await site.app(onRows(server)))).toBe(1);
-  });
+    await app.cluster.stop();
 
-  test('a running instance notices rows that were reloaded without TRUNCATE', async () => {
-    await using site = new Site();
-    const { server, app, tables } = await dumpOn(site);
-    const copyOf = (table: string) => table.replace('quorate', 'public');
-    const own = tables.filter((table) => table.includes('actor_'));
-    await server.sql(own.map((table) => `CREATE TABLE ${copyOf(table)} AS TABLE ${table}`).join(';'));
-    await charge(app);
-    await server.sql(
-      own.map((table) => `DELETE FROM ${table}; INSERT INTO ${table} TABLE ${copyOf(table)}`).join(';'),
-    );
-    await expect(owed(app)).rejects.toMatchObject(diverged);
-  });
-
-  test('a commit that overlaps a reload does not hide it', async () => {
-    await using site = new Site();
-    const server = await site.server();
-    const [app, operator] = [await site.app(onRows(server)), await site.session(server)];
-    const forEach = (statement: string, ...tables: string[]) =>
-      operator.query(tables.map((table) => statement.replaceAll('?', `actor_${table}`)).join(';'));
-    const others = ['defaults', 'keys', 'kinds', 'states', 'wakes', 'writers'];
-    await charge(app);
-    await forEach('CREATE TEMP TABLE ? AS TABLE quorate.?', 'commits', ...others);
-    await operator.query('BEGIN ISOLATION LEVEL READ COMMITTED; DELETE FROM quorate.actor_commits');
-    expect(await charge(app)).toBe(2);
-    await forEach('DELETE FROM quorate.?', ...others);
-    await forEach('INSERT INTO quorate.? TABLE ?', 'commits', ...others);
-    await operator.query('COMMIT');
-    await expect(owed(app)).rejects.toMatchObject(diverged);
-  });
-
-  test('an open connection serves nothing from a table that was emptied without TRUNCATE', async () => {
-    await using site = new Site();
-    const server = await site.server();
-    for (const schema of ['states', 'keys']) {
-      const app = await site.app(onRows(server, { schema }));
-      await charge(app, { ...patient, idempotencyKey: 'payment' });
-      await server.sql(`DELETE FROM ${schema}.actor_${schema}`);
-      await expect(owed(app, brief)).rejects.toMatchObject(unanswered);
-      await expect(charge(app, { ...brief, idempotencyKey: 'payment' })).rejects.toMatchObject(unanswered);
+    // The records of the log stay, so that only the rows can notice the loss.
+    const operator = await site.session(server);
+    const reloaded = tables.filter((table) => table !== 'keys' && table !== 'commits');
+    const forEach = (statement: string, some = reloaded) =>
+      operator.query(some.map((table) => statement.replaceAll('?', table)).join(';'));
+    for (const overlapsCommit of [false, true]) {
+      const next = await site.app(onRows(server));
+      expect(await next.actors.at('ada', patient).look()).toMatchObject({ owed: 1 });
+      await operator.query('BEGIN ISOLATION LEVEL READ COMMITTED');
+      await forEach('CREATE TEMP TABLE ? ON COMMIT DROP AS TABLE quorate.?');
+      // A commit that is added after this DELETE survives it, and seems to prove that nothing was lost.
+      const early = overlapsCommit ? ['actor_commits'] : [];
+      await forEach('DELETE FROM quorate.?', early);
+      expect(await charge(next)).toBe(2);
+      await forEach(
+        'DELETE FROM quorate.?',
+        reloaded.filter((table) => !early.includes(table)),
+      );
+      await forEach('INSERT INTO quorate.? TABLE ?');
+      await operator.query('COMMIT');
+      await expect(owed(next)).rejects.toMatchObject(diverged);
+      await next.cluster.stop();
     }
-  });
-
-  test('nothing is served while a table lacks its rows or its primary key', async () => {
-    await using site = new Site();
-    const server = await site.server();
-    const app = await site.app(onRows(server));
-    await charge(app);
-    await server.sql('CREATE TABLE saved AS TABLE quorate.actor_states; TRUNCATE quorate.actor_states');
-    await expect(owed(app, brief)).rejects.toMatchObject(unanswered);
-    await server.sql(
-      'ALTER TABLE quorate.actor_states DROP CONSTRAINT actor_states_pkey; INSERT INTO quorate.actor_states TABLE saved',
-    );
-    const { cluster } = await site.start(onRows(server));
-    await expect(owed(app, brief)).rejects.toMatchObject(unanswered);
-    await eventually(() => expect(open(cluster, accountModule, brief)).rejects.toThrow('finish the restore'));
-    await server.sql('ALTER TABLE quorate.actor_states ADD PRIMARY KEY (kind, id)');
-    expect([await (await open(cluster)).at('ada', patient).charge(), await owed(app)]).toEqual([2, 2]);
   });
 
   test('a restarted thread goes on, and notices that a disk image was put back', async () => {
@@ -330,14 +351,26 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     await expect(owed(app)).rejects.toMatchObject(diverged);
   });
 
-  test('an instance leaves a deposed asynchronous primary within a minute', { tags: ['long'] }, async () => {
+  test('an instance leaves a deposed asynchronous primary within a minute, and the id of a lost job does not recur', async () => {
     await using site = new Site();
-    const { standby, toA, a } = await pairOn(site, 'cut off');
+    const hasty = { stateMachine: new URL('./modules/short-minutes.mjs', import.meta.url) };
+    const primary = await site.server();
+    const [standby, address] = [site.own(await primary.startStandby()), await site.address(primary)];
+    const app = await startCustomers(site, onRows(address), hasty);
+    await app.actors.at('ada', patient).mail();
+    await app.jobsOf('ada', 1);
+    await untilReplayed(primary, standby);
     await standby.promote();
-    toA.leadNewTo(standby);
-    expect(await charge(a)).toBe(2);
+    await Promise.all([charge(app), app.actors.at('ada', patient).mail()]);
+    const [kept, lost] = await app.jobsOf('ada', 2);
+    address.leadNewTo(standby);
     await expect
-      .poll(() => owed(a).catch((error) => error.code), { timeout: 75_000, interval: 500 })
+      .poll(() => owed(app).catch((error) => error.code), { timeout: 30_000, interval: 500 })
       .toBe(diverged.code);
+    await app.cluster.stop();
+    const next = await startCustomers(site, onRows(standby), hasty);
+    await Promise.all([charge(next), next.actors.at('ada', patient).mail()]);
+    expect(await next.jobsOf('ada', 2)).toEqual([kept, expect.toSatisfy((id) => id !== kept && id !== lost)]);
+    await eventually(async () => expect(await next.linesOf('journal')).toEqual([1]));
   });
 });

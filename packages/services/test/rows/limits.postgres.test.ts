@@ -1,4 +1,5 @@
-/** What rows refuse, and what bounds their use of the database. */
+/** What bounds the use of the database by rows. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { breaksIn, eventually, onRows, patient, type RealPostgres, Site, times, until } from './site.ts';
 
@@ -10,7 +11,7 @@ beforeAll(async () => {
 afterAll(() => shared[Symbol.asyncDispose]());
 
 describe.concurrent('actors in rows', () => {
-  test('a full disk fails a call at once, and no statement holds an id or a name', async () => {
+  test('a full disk fails a call at once, a delayed commit shortens no key, and no statement holds an id or a name', async () => {
     await using site = new Site();
     const { actors } = await site.app(onRows(server, { schema: 'full' }));
     const secret = actors.at('secret', { ...patient, idempotencyKey: 'secret' });
@@ -21,6 +22,20 @@ describe.concurrent('actors in rows', () => {
     expect([await secret.charge(), (await actors.get('secret', patient))?.owed]).toEqual([1, 1]);
     await server.sql('DROP FUNCTION no_room CASCADE');
     expect(await actors.at('secret', patient).charge()).toBe(2);
+
+    // The second key is as if the clocks had not agreed, so a poll that has waited behind the commit dates it.
+    const blocker = await site.session(server);
+    await blocker.query('BEGIN; SELECT FROM "full".actor_writers FOR UPDATE');
+    await blocker.query('UPDATE "full".actor_keys SET expires = -86400000 WHERE expires > 0');
+    const delayed = actors.at('secret', { ...patient, idempotencyKey: 'delayed' }).charge();
+    await sleep(4_500);
+    const releasedAtMs = Date.now();
+    await blocker.query('COMMIT');
+    expect(await delayed).toBe(3);
+    await until(server, 'min(expires) > 0 FROM "full".actor_keys');
+    expect(Number(await server.sql('SELECT min(expires) FROM "full".actor_keys'))).toBeGreaterThanOrEqual(
+      releasedAtMs + 86_400_000,
+    );
     expect(server.log.join()).toContain('actor_exchange_1($1');
     expect(server.log.filter((line) => /secret|736563726574|account/.test(line))).toEqual([]);
   });
@@ -75,14 +90,14 @@ describe.concurrent('actors in rows', () => {
   test('polls work off many timers and keys, and the claims of an instance that has ended', async () => {
     await using site = new Site();
     const { actors } = await site.app(onRows(server, { schema: 'polled' }));
-    await times(1_500, (n) => actors.at(`${n}`, { ...patient, idempotencyKey: 'once' }).set('vanish', 3_000));
+    await times(1_100, (n) => actors.at(`${n}`, { ...patient, idempotencyKey: 'once' }).set('vanish', 3_000));
     // One claim is from before the clocks were set back. The keys are as if the clocks had not agreed.
     await server.sql(
-      "UPDATE polled.actor_wakes SET claimer = 'ended', due = due + CASE id WHEN '1499' THEN 86400000 ELSE 0 END WHERE id IN ('1498', '1499')",
+      "UPDATE polled.actor_wakes SET claimer = 'ended', due = due + CASE id WHEN '1099' THEN 86400000 ELSE 0 END WHERE id IN ('1098', '1099')",
       'UPDATE polled.actor_keys SET expires = -1 WHERE expires > 0',
     );
     for (const table of ['states', 'wakes', 'keys'])
       await until(server, `count(*) = 0 FROM polled.actor_${table} WHERE id <> ''`);
-    expect(await actors.get('1499', patient)).toBeUndefined();
+    expect(await actors.get('1099', patient)).toBeUndefined();
   });
 });

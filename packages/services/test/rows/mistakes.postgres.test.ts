@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { statementsFor } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildRelease, previous, withoutHistory } from '../../../cli/test/network/previous-release.ts';
@@ -13,6 +14,7 @@ import {
   type Carts,
   cartModule,
   eventually,
+  installForRole,
   onRows,
   open,
   patient,
@@ -47,7 +49,7 @@ async function refusalOf({ actors }: App, text: string): Promise<string> {
   return refusal;
 }
 
-describe.concurrent('actors in rows', () => {
+describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
   test('a table that is restored alone is refused until all are, or until an operator accepts it', async () => {
     await using site = new Site();
     const schema = 'alone';
@@ -127,10 +129,13 @@ describe.concurrent('actors in rows', () => {
     expect(await charge(await site.app(postgres))).toBe(1);
   });
 
-  test('a wrong option, a definition that gains or drops its version, and actors without their log are refused', async () => {
+  test('a missing right, a wrong option, a definition that gains or drops its version, and actors without their log are refused', async () => {
     await using site = new Site();
     const postgres = onRows(server, { schema: 'wrong' });
     const [plain, versioned] = [cartModule('first'), cartModule('versioned')];
+    await installForRole(server, 'wrong', statementsFor('wrong').install);
+    await expect(site.start(postgres)).rejects.toThrow('`quorate schema wrong` prints');
+    await installForRole(server, 'wrong');
     const right = await site.app<Carts>(postgres, plain, {
       stateMachines: { account: plain, old: versioned },
     });
@@ -152,7 +157,12 @@ describe.concurrent('actors in rows', () => {
       'kept in rows',
     );
     expect(await add()).toEqual([2, 2]);
-    await Promise.all([cluster.stop(), right.cluster.stop()]);
+    await right.cluster.stop();
+    // Alone, it would convert the group, which no definition could open afterwards.
+    await eventually(async () =>
+      expect(JSON.stringify(await cluster.health())).toContain('is a group in the log'),
+    );
+    await cluster.stop();
 
     for (const loss of [
       'TRUNCATE wrong.keys, wrong.commits, wrong.prefixes',

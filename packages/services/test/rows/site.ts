@@ -1,6 +1,6 @@
 /** Servers, addresses and instances that end together. Tests that each have their own can wait side by side. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, type ClusterOptions, type PostgresOptions } from '@quorate/consensus';
+import { schemaScriptFor } from '@quorate/consensus/internal';
 import { type DurableActorDefinition, DurableActors } from '@quorate/services';
 import pg from 'pg';
 import { type Address, openAddress } from '../../../consensus/test/platform/stores/postgres/address.ts';
@@ -48,11 +48,22 @@ export function times<Result>(count: number, work: (at: number) => Promise<Resul
 
 /** Waits until a query of the superuser answers true. */
 export async function until(server: RealPostgres, condition: string): Promise<void> {
-  const deadlineMs = performance.now() + patient.timeoutMs;
-  while ((await server.sql(`SELECT ${condition}`)) !== 't') {
-    if (performance.now() > deadlineMs) throw new Error(`still not true: ${condition}`);
-    await sleep(400);
-  }
+  const waiting = `DO $until$ BEGIN WHILE (SELECT ${condition}) IS NOT TRUE LOOP COMMIT; PERFORM pg_sleep(0.1); END LOOP; END $until$`;
+  await server.sql(`SET statement_timeout = ${patient.timeoutMs}`, waiting).catch((cause: unknown) => {
+    throw new Error(`still not true: ${condition}`, { cause });
+  });
+}
+
+/** Follows `quorate help schema`, so the app's role owns nothing in the schema. */
+export async function installForRole(
+  server: RealPostgres,
+  schema = 'quorate',
+  script?: string,
+): Promise<void> {
+  await server.sql(
+    script ?? (await schemaScriptFor(schema)),
+    `GRANT USAGE ON SCHEMA ${schema} TO shop; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA ${schema} TO shop`,
+  );
 }
 
 export async function makeSynchronous(primary: RealPostgres): Promise<void> {

@@ -1,4 +1,4 @@
-/** An actor with a method for each feature that rows have, and two that send. */
+/** An actor with a method for each rule of calls, keys and timers. */
 import { defineDurableActor } from '@quorate/services';
 
 const block = (/** @type {number} */ ms) =>
@@ -20,7 +20,11 @@ export default defineDurableActor({
     tick({ state, setTimer }) {
       if (++state.owed < 2_500) setTimer('tick', ++state.nextMs);
     },
-    post: ({ send }) => Object(send('account', 'other')).charge(),
+    runaway({ state, nowMs, setTimer }) {
+      if (state.owed === 0) setTimer('runaway', state.nextMs);
+      else state.rung.push(nowMs);
+    },
+    stuck: ({ state }) => block(state.owed === 0 ? Infinity : 0),
   },
   methods: {
     charge: ({ state }, amount = 1) => (state.owed += amount),
@@ -51,12 +55,18 @@ export default defineDurableActor({
       block(ms);
       return ++state.owed;
     },
-    hang() {
-      for (;;);
+    span(_, ms) {
+      const beganAtMs = Date.now();
+      block(ms);
+      return { beganAtMs, endedAtMs: Date.now() };
     },
-    pay({ state, send }) {
-      state.owed += 1;
-      Object(send('account', 'other')).charge();
+    hang(_, how) {
+      while (how === 'looping');
+      if (how === 'waiting') block(Infinity);
+    },
+    bare({ state }) {
+      state.note ||= Object.create(null);
+      return Object.getPrototypeOf(state.note);
     },
   },
 });
