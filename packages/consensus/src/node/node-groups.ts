@@ -2,6 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import { type ActorContext, type Clock, CodedError, inTime, type NodeId, optionInvalid } from '@quorate/core';
 import { Connection } from '../client/groups/connection.ts';
+import type { Environment } from '../client/groups/environment.ts';
 import { GroupClients } from '../client/groups/group-clients.ts';
 import type { Capabilities, GroupSource } from '../client/groups/group-source.ts';
 import type { OpenGroupOptions } from '../client/groups/named-groups.ts';
@@ -22,6 +23,8 @@ export interface NodeGroupsParts {
   readonly admitGroup?:
     | ((name: string, stateMachine: unknown, timeoutMs: number) => Promise<void>)
     | undefined;
+  /** @internal */
+  readonly openRows?: Environment['openRows'];
 }
 
 type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
@@ -43,13 +46,16 @@ export class NodeGroups implements GroupSource {
   readonly #loading = new Map<string, Promise<StateMachineDefinition>>();
   readonly #stopping = new AbortController();
 
-  constructor(context: ActorContext, { members, loadMachine, tuning, admitGroup }: NodeGroupsParts) {
+  constructor(
+    context: ActorContext,
+    { members, loadMachine, tuning, admitGroup, openRows }: NodeGroupsParts,
+  ) {
     const { node, clock, random } = context;
     this.clock = clock;
     this.isOnEtcd = tuning.isOnEtcd === true;
     this.leaseSlackMs = this.isOnEtcd ? etcdLeaseSlackMs : 0;
     const nonce = (): string => `${random.next()} ${random.next()}`;
-    this.environment = { nonce, sharesPaths: tuning.isNetworked !== true };
+    this.environment = { nonce, sharesPaths: tuning.isNetworked !== true, ...(openRows && { openRows }) };
     this.#node = node;
     setMaxListeners(0, this.stopped);
     const clients = new GroupClients({

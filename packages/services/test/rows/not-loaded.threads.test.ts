@@ -25,7 +25,7 @@ test('an app without rows loads none of their code', () => {
       codeOf(
         'consensus/dist/store/rows/node-rows',
         'services/dist/actors/rows/home',
-        'consensus/dist/cluster/hosts/store/row-client',
+        'consensus/dist/cluster/hosts/store/row-catalog',
       ),
     ),
   ).toEqual(marks);

@@ -2,7 +2,7 @@
  * What the node of an instance and the durable actors know of each other if those are rows of PostgreSQL. `store/rows/`
  * keeps the rows, and the services run the handlers. Neither part is loaded unless the prefix has rows.
  */
-import { type Clock, CodedError } from '@quorate/core';
+import type { Clock, CodedError } from '@quorate/core';
 import type { WallStamp } from '../../format/payload.ts';
 import type { HandlerThreads } from '../../platform/handlers/handler-pool.ts';
 import type {
@@ -206,9 +206,3 @@ export interface RowMessage {
 
 /** The encoded `Outcomes` of one call. An error is data, so that it cannot be taken for one of the `ask` itself. */
 export type RowAnswer = Uint8Array | Pick<CodedError, 'code' | 'message' | 'details'>;
-
-/** The error for a feature that only the log has. */
-export function notOnRows(feature: string): CodedError {
-  const line = `${feature} cannot be used while actors are kept in rows; use a prefix without storage.postgres.actors`;
-  return new CodedError('ERR_OPTION_INVALID', line, { option: 'storage.postgres.actors' });
-}

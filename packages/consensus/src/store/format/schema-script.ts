@@ -1,3 +1,4 @@
+/** What `quorate schema` prints. It loads the SQL of the rows only when it is called. */
 import { statementsFor } from '../../platform/stores/postgres/schema.ts';
 
 /** The SQL that creates all tables and routines in PostgreSQL. @param schema has been checked to need no escaping */

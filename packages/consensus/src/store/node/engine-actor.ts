@@ -1,5 +1,6 @@
 /** The actor of an instance's node in its worker thread: provides the store and the app's modules to `engine-node.ts`. */
 import { type Behavior, defineActor, messageOf } from '@quorate/core';
+import type { Environment } from '../../client/groups/environment.ts';
 import { asServiceActor } from '../../client/groups/service-actor.ts';
 import type { MachineMessage, SpawnMessage } from '../../format/node-message.ts';
 import { nodeLoader } from '../../node/node-loader.ts';
@@ -7,6 +8,7 @@ import { NodeMachines } from '../../node/node-machines.ts';
 import { hasType, requireApp } from '../../node/run-node.ts';
 import { HandlerPool } from '../../platform/handlers/handler-pool.ts';
 import { platformOf } from '../../platform/platform.ts';
+import type { RowMessage } from '../format/actor-rows.ts';
 import type { EngineArgument } from '../format/messages.ts';
 import { EngineNode } from './engine-node.ts';
 
@@ -35,17 +37,25 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
           isTool: argument.isTool,
         })
       : undefined;
+  const openRows: Environment['openRows'] =
+    rows &&
+    (async (...given) => {
+      const { clientOnNode } = await import('../rows/client/node-client.ts');
+      return clientOnNode(context, rows.link.ended, () => machines.keys(), withinMs).open(...given);
+    });
   const node = new EngineNode(context, {
     ...argument,
     ...argument.place,
     store: await platform.openStore(storage, { access: 'create', instance, rows: rows?.link }),
     rows,
+    openRows,
     seenRecord: seen.record,
     name: `${platform.hostname()}/${platform.pid}`,
     nonce,
     machine,
     gauge: platform.memoryGauge(),
-    loadMachine: (key) => machines.load(key),
+    loadMachine: (key) =>
+      rows === undefined ? machines.load(key) : machines.load(key).then((one) => rows.admitMachine(key, one)),
   });
   isOpen = true;
   const spawn = async ({ name, module, argument: given }: SpawnMessage): Promise<void> =>
@@ -58,7 +68,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   return {
     ...behavior,
     receive(message, from) {
-      requireApp(from);
+      // Service actors reach the rows through a client of the node itself.
+      if (from.address !== context.self.address || !hasType<RowMessage>(message, ['rows'])) requireApp(from);
       if (!hasType<MachineMessage | SpawnMessage>(message, threadTypes))
         return behavior.receive(message, from);
       return message.type === 'spawn-service' ? spawn(message) : machines.receive(message);

@@ -1,3 +1,4 @@
+/** Prepares the tables for a new prefix. */
 import { messageOf } from '@quorate/core';
 import { Connection, type ConnectionParts } from '../../platform/stores/postgres/connection.ts';
 import {

@@ -39,6 +39,8 @@ interface Admission {
     readonly pass: Pass;
     readonly markers: string;
   };
+  /** The server's time less the monotonic one. It is a little too low, which makes a delay seem longer. */
+  readonly clockOffsetMs: number;
   /** When the latest transaction was sent that the server and its synchronous standby have confirmed. */
   confirmedAtMs: number | undefined;
 }
@@ -112,11 +114,12 @@ export class Link {
 
   /** @throws CodedError the errors of `ActorRows` */
   send<Result>(prefix: Prefix, statement: Statement): Promise<Result> {
+    const askedAtMs = this.#parts.clock.nowMs();
     return this.#inOrder.run(async () => {
       this.#busySinceMs = this.#parts.clock.nowMs();
       if (statement.routine === 'commit') this.#commits += 1;
       try {
-        return (await this.#repeat(prefix, statement)) as Result;
+        return (await this.#repeat(prefix, statement, askedAtMs)) as Result;
       } finally {
         this.#busySinceMs = Number.POSITIVE_INFINITY;
       }
@@ -128,7 +131,7 @@ export class Link {
     this.#disconnect();
   }
 
-  async #repeat(prefix: Prefix, statement: Statement): Promise<unknown> {
+  async #repeat(prefix: Prefix, statement: Statement, askedAtMs: number): Promise<unknown> {
     const { clock } = this.#parts;
     let [mayHaveRun, attempts, cancels] = [false, 0, 0];
     const isOverdue = (): boolean => clock.nowMs() - this.#busySinceMs > repeatMsMax;
@@ -138,7 +141,8 @@ export class Link {
       const admission = await this.#admit(prefix, statement.routine);
       if (isOverdue()) throw new Error('no answer for a day');
       mayHaveRun = true;
-      const result = await this.#exchange(admission, statement);
+      const request = { ...statement.request, askedMs: Math.floor(askedAtMs + admission.clockOffsetMs) };
+      const result = await this.#exchange(admission, { ...statement, request });
       this.#failure = undefined;
       return result;
     };
@@ -200,6 +204,7 @@ export class Link {
       return {
         connection,
         caller: { prefix, cluster: identity.id, home, pass, markers },
+        clockOffsetMs: facts.nowMs - this.#parts.clock.nowMs(),
         confirmedAtMs: undefined,
       };
     else

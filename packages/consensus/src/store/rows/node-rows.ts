@@ -1,12 +1,11 @@
 /** The rows in the thread of a node: it opens the definitions without `version`, and answers the app's thread. */
-import { CodedError, decodeCopy, hasCode, inTime, invariant, messageOf } from '@quorate/core';
+import { CodedError, decodeCopy, hasCode, inTime, invariant, messageOf, optionInvalid } from '@quorate/core';
 import { pause, typedLimits, whenAborted } from '@quorate/core/internal';
 import { answerSome } from '../../format/outcomes.ts';
 import type { WallStamp } from '../../format/payload.ts';
 import { handlerThreads } from '../../platform/handlers/handler-pool.ts';
 import { loadDriver } from '../../platform/stores/postgres/pg-driver.ts';
 import {
-  notOnRows,
   type RowAnswer,
   type RowHome,
   type RowHost,
@@ -101,10 +100,16 @@ export class NodeRows {
     }
   }
 
-  /** For the clients of service actors, which reach only the log. @throws CodedError if it names actors in rows */
+  /** For the clients of service actors. @throws CodedError if it names actors in rows */
   admitGroup(name: string, stateMachine: unknown, timeoutMs: number): Promise<void> {
     const key = typeof stateMachine === 'string' ? stateMachine : null;
-    return this.#within(timeoutMs, name, this.#requireOfLog(name, key, 'the client of a service actor'));
+    return this.#within(timeoutMs, name, this.#requireOfLog(name, key));
+  }
+
+  /** The log would convert a group to a definition without `version`, and no definition could open it afterwards. */
+  admitMachine<Definition extends object>(key: string, definition: Definition): Definition {
+    if (rowSupportKey in definition) throw lostVersion(key);
+    return definition;
   }
 
   #openPrefix(prefix: Prefix): OpenRows {
@@ -163,7 +168,7 @@ export class NodeRows {
     const decoded = decodeCopy(input, typedLimits);
     this.link.ended.throwIfAborted();
     if (action === 'claim') {
-      await this.#within(timeoutMs, name, this.#requireOfLog(name, decoded as string | null, 'openGroup'));
+      await this.#within(timeoutMs, name, this.#requireOfLog(name, decoded as string | null));
       return () => null;
     }
     let answer: unknown;
@@ -209,12 +214,16 @@ export class NodeRows {
   }
 
   /** One name in both places would show empty actors to whoever looks in the wrong one. */
-  async #requireOfLog(name: string, key: string | null, means: string): Promise<void> {
+  async #requireOfLog(name: string, key: string | null): Promise<void> {
     const { machines } = this.#parts;
     const { rows } = await this.#rows;
     if (this.#log.hasGroup(name)) return;
     if (key !== null && machines.keys().includes(key) && rowSupportKey in (await machines.load(key)))
-      throw notOnRows(`${means} for the actors "${name}"`);
+      throw optionInvalid(
+        'stateMachine',
+        key,
+        'one of the log. These actors are kept in rows, so use DurableActors.open',
+      );
     if (!(await rows.isRegistered(name))) return;
     const line = `the actors "${name}" are kept in rows, so they have no group to open. If their definition has gained a version, remove it`;
     throw new CodedError('ERR_FOREIGN_DATA', line, { name });
@@ -238,10 +247,7 @@ export class NodeRows {
     invariant(threads !== undefined, 'a loaded definition without version has threads');
     threads.warm();
     const host = await this.#rows;
-    if (this.#log.hasGroup(name)) {
-      const line = `"${name}" is a group in the log, whose actors cannot be converted to rows. Give the definition its version again`;
-      throw new CodedError('ERR_FOREIGN_DATA', line, { name });
-    }
+    if (this.#log.hasGroup(name)) throw lostVersion(name);
     this.#home ??= support.startHome(host);
     const kind = await (await this.#home).open({
       name,
@@ -257,4 +263,9 @@ export class NodeRows {
     });
     return kind;
   }
+}
+
+function lostVersion(name: string): CodedError {
+  const line = `"${name}" is a group in the log, which cannot be converted to rows here. Give the definition its version again. To drop it, restore a backup without actors: 'rows', convert the group there, and move the data back`;
+  return new CodedError('ERR_FOREIGN_DATA', line, { name });
 }

@@ -1,5 +1,5 @@
 /** Turns the `Effects` of a proposer into the rows of one commit. */
-import type { RowBatch, RowContents } from '@quorate/consensus/internal';
+import type { RowBatch, RowContents, RowHost } from '@quorate/consensus/internal';
 import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
 import { type AddedKey, type Change, type Effects, holdingTag, tagOf } from '../replicated/effects.ts';
 import { bytesFrom, textKey } from '../replicated/pages/bytes.ts';
@@ -8,7 +8,14 @@ import { addContents, type Claims } from './batch-contents.ts';
 import { packAnswer, packTimers } from './row-format.ts';
 import { dueTimeOf, type LoadedActor, type View } from './view.ts';
 
-/** A key is kept a little longer than it has to be, because its lifetime counts from before its commit. */
+interface BatchOptions extends Pick<RowBatch, 'kind' | 'turnMs'> {
+  readonly isWake: boolean;
+  readonly claims: Claims;
+  /** The time after the handlers have run. */
+  readonly stamp: ReturnType<RowHost['stamp']>;
+}
+
+/** A key is kept a little longer than it has to be, because its commit takes a moment after it was inserted. */
 const keyGraceMs = 1_000;
 
 export class Batch {
@@ -16,18 +23,20 @@ export class Batch {
   /** The actors that may have further messages to run. */
   readonly withMail: string[] = [];
   readonly #view: View;
+  readonly #stamp: BatchOptions['stamp'];
   readonly #written: [LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]][] = [];
 
   /** @param effects undefined if all work has to wait */
   constructor(
     view: View,
     effects: Effects | undefined,
-    { kind, turnMs, isWake, claims }: Pick<RowBatch, 'kind' | 'turnMs'> & { isWake: boolean; claims: Claims },
+    { kind, turnMs, isWake, claims, stamp }: BatchOptions,
   ) {
     const [, tag = 0, changes = [], defaults = []] = effects ?? [];
     const held = new Set(changes.flatMap(([id, baseTag]) => (baseTag === holdingTag ? [id] : [])));
     const byId = new Map(changes.filter((one) => one[1] !== holdingTag).map((one) => [one[0], one]));
     this.#view = view;
+    this.#stamp = stamp;
     this.rows = {
       kind,
       turnMs,
@@ -110,7 +119,7 @@ export class Batch {
         due: Number.isFinite(dueMs) ? Math.max(dueMs, isAgreed ? nowMs : 0) : null,
       });
     for (const [key, fingerprint, result, ttlMs] of keys) {
-      const expires = isAgreed ? nowMs + ttlMs + keyGraceMs : -ttlMs;
+      const expires = this.#stamp.isAgreed ? Math.max(nowMs, this.#stamp.ms) + ttlMs + keyGraceMs : -ttlMs;
       this.rows.keys.push({ id, key: textKey(key), expires, answer: packAnswer({ fingerprint, result }) });
     }
   }

@@ -73,7 +73,7 @@ export class RoundRunner {
     const entry = typeof prepared === 'object' ? prepared : undefined;
     const effects = entry && decodeEffects(entry.effects);
     const isWake = calls.length === 0;
-    const batch = new Batch(view, effects, { kind, turnMs, isWake, claims });
+    const batch = new Batch(view, effects, { kind, turnMs, isWake, claims, stamp: host.stamp() });
     const { rows, withMail } = batch;
     const logged = (entry?.commands ?? []) as RoundResult['logged'];
     let stored: boolean[] = [];

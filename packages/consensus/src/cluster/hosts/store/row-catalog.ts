@@ -3,10 +3,12 @@ import { checkName, hasCode } from '@quorate/core';
 import type { RowCatalog, RowGroup } from '../../../client/groups/environment.ts';
 import { describeLoss } from '../../../client/groups/lost-messages.ts';
 import { type CallOptions, timeoutMsOf } from '../../../client/waiting-call.ts';
+import { nodeActorName } from '../../../format/names.ts';
 import type { ActorTotals, ListedRowKind } from '../../../format/node-message.ts';
+import { localNodeName } from '../../../format/on-etcd.ts';
+import { RowClient } from '../../../store/rows/client/row-client.ts';
 import type { App } from '../../app/app.ts';
 import type { InstanceNode } from './instance-node.ts';
-import { RowClient } from './row-client.ts';
 
 const inspectorKey = 'quorate.row-inspector';
 
@@ -15,7 +17,17 @@ export function reachRows(
   node: InstanceNode,
   openWithinMs: number,
 ): { client: RowClient; catalog: AppRowCatalog } {
-  const client = new RowClient(app, node, openWithinMs);
+  const { clock, stopped, traffic, modules } = app;
+  const client = new RowClient({
+    clock,
+    stopped,
+    traffic,
+    modules,
+    node,
+    openWithinMs,
+    actor: app.runtime.ref(`${localNodeName}/${nodeActorName}`),
+    outages: () => app.clients.of(0).outages(),
+  });
   return { client, catalog: new AppRowCatalog(app, client) };
 }
 

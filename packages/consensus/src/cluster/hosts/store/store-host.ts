@@ -13,6 +13,7 @@ import {
   type InstanceStatus,
   loadingNotice,
 } from '../../../store/format/messages.ts';
+import type { RowClient } from '../../../store/rows/client/row-client.ts';
 import type { App } from '../../app/app.ts';
 import type { Change, Host } from '../../app/host.ts';
 import { ServiceMemories } from '../../app/service-memories.ts';
@@ -24,7 +25,6 @@ import type { NodeRestarts } from '../local/node-restarts.ts';
 import { type StartedThreads, startThreads, ThreadHost, type ThreadHostParts } from '../local/thread-host.ts';
 import { InstanceNode } from './instance-node.ts';
 import type { AppRowCatalog } from './row-catalog.ts';
-import type { RowClient } from './row-client.ts';
 import { backUpStore } from './store-backup.ts';
 
 /** Room for the latest commits of more than 10,000 instances. Only the part in use takes memory. */

@@ -4,7 +4,7 @@
  *
  * Each search begins at a cursor, because dead entries gather at the start of its index until the next vacuum.
  */
-import { claimMs, isLate, laneWaitMsMax, s } from './dialect.ts';
+import { claimMs, delayMs, isLate, laneWaitMsMax, s } from './dialect.ts';
 import { isLivePlace } from './turns.ts';
 
 /** An instance that yields leaves its expired claims to the others for this long, which covers the skew of their clocks. */
@@ -60,12 +60,12 @@ BEGIN
   RETURN json_build_object('ids', ids, 'fromMs', least(due_end, t - ${marginMs}), 'nextMs', CASE WHEN due_end IS NOT NULL THEN t END);
 END $$;
 
-CREATE FUNCTION ${s}.actor_sweep_1(k int, t bigint, low bigint) RETURNS json LANGUAGE plpgsql AS $$
+CREATE FUNCTION ${s}.actor_sweep_1(k int, t bigint, low bigint, delay bigint) RETURNS json LANGUAGE plpgsql AS $$
 DECLARE old record; room int := ${keyBytesMax}; dated int;
 BEGIN
   DELETE FROM ${s}.actor_turns WHERE ctid = ANY (ARRAY(
     SELECT ctid FROM ${s}.actor_turns q WHERE kind = k AND NOT ${isLivePlace} LIMIT ${keysMax} FOR UPDATE SKIP LOCKED));
-  UPDATE ${s}.actor_keys SET expires = t - expires
+  UPDATE ${s}.actor_keys SET expires = t + delay - expires
     WHERE ctid = ANY (ARRAY(SELECT ctid FROM ${s}.actor_keys WHERE kind = k AND expires < 0 ${someKeys}));
   GET DIAGNOSTICS dated = ROW_COUNT;
   FOR old IN SELECT ctid AS place, expires, octet_length(answer) AS size FROM ${s}.actor_keys
@@ -89,7 +89,7 @@ BEGIN
       'lanes', CASE WHEN one."lanesFromMs" IS NOT NULL THEN ${s}.actor_claim_lanes_1(one.kind, me, t, one."lanesFromMs", one.yields) END,
       'jobs', CASE WHEN one."wantsJobs" THEN ${s}.actor_poll_jobs_1(one.kind) END,
       'hasGarbage', CASE WHEN one."keysFromMs" IS NULL THEN false ELSE ${s}.actor_sweep_entries_1(one.kind) END,
-      'keys', CASE WHEN one."keysFromMs" IS NOT NULL THEN ${s}.actor_sweep_1(one.kind, t, one."keysFromMs") END));
+      'keys', CASE WHEN one."keysFromMs" IS NOT NULL THEN ${s}.actor_sweep_1(one.kind, t, one."keysFromMs", ${delayMs}) END));
     EXIT WHEN ${isLate};
   END LOOP;
   RETURN to_json(results);

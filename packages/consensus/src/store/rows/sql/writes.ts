@@ -1,5 +1,5 @@
 /** The routine that stores a `RowBatch`. Each actor's change counts wholly or not at all, as it does in the log. */
-import { bytesAt, s } from './dialect.ts';
+import { bytesAt, delayMs, s } from './dialect.ts';
 
 const changes = `jsonb_to_recordset(request->'changes')
     c (id bytea, base bigint, tag bigint, migrations int, timers jsonb, state jsonb, "isRemoved" boolean, "changesCollections" boolean)`;
@@ -68,7 +68,9 @@ BEGIN
     ${deleteFrom('states', `SELECT c.id FROM ${changes} WHERE c."isRemoved" AND c.id ${counts}`)};
   END IF;
   IF request->'keys' <> '[]' THEN
-    INSERT INTO ${s}.actor_keys SELECT y.expires, k, y.id, y.key, ${bytesAt('y.answer')} FROM ${keys} WHERE y.id ${counts};
+    -- The lifetime of a key counts from its commit, however long an outage has delayed that.
+    INSERT INTO ${s}.actor_keys SELECT y.expires + CASE WHEN y.expires > 0 THEN (SELECT ${delayMs}) ELSE 0 END,
+      k, y.id, y.key, ${bytesAt('y.answer')} FROM ${keys} WHERE y.id ${counts};
   END IF;
   IF request->'wakes' <> '[]' THEN
     ${deleteFrom('wakes', `SELECT w.id FROM ${wakes} WHERE w.due IS NULL AND w.id ${counts}`)};

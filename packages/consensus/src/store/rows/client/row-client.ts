@@ -1,7 +1,8 @@
-/** The app's side of actors in rows. It passes each call to the node, which keeps its deadline and knows its outcome. */
+/** The client of actors in rows, for the app and for service actors. It passes each call to the node, which keeps its deadline and knows its outcome. */
 import { randomUUID } from 'node:crypto';
 import {
   type ActorRef,
+  type Clock,
   CodedError,
   checkName,
   encodeWithin,
@@ -11,6 +12,7 @@ import {
 } from '@quorate/core';
 import { abortedBy, pause, typedLimits } from '@quorate/core/internal';
 import type { RowGroup } from '../../../client/groups/environment.ts';
+import type { Traffic } from '../../../client/traffic.ts';
 import {
   type CallOptions,
   fail,
@@ -19,11 +21,20 @@ import {
   type WaitingCall,
   waitFor,
 } from '../../../client/waiting-call.ts';
-import { nodeActorName } from '../../../format/names.ts';
 import { etcdCommandBytesMax, localNodeName } from '../../../format/on-etcd.ts';
-import type { RowAnswer, RowMessage } from '../../../store/format/actor-rows.ts';
-import type { App } from '../../app/app.ts';
-import type { InstanceNode } from './instance-node.ts';
+import type { RowAnswer, RowMessage } from '../../format/actor-rows.ts';
+
+export interface RowClientParts {
+  readonly clock: Clock;
+  readonly stopped: AbortSignal;
+  readonly traffic: Traffic;
+  readonly openWithinMs: number;
+  /** That of the node. */
+  readonly actor: ActorRef<RowMessage, RowAnswer>;
+  readonly node: { isOpen(): boolean; outageOf(): unknown };
+  readonly modules: { keys(): readonly string[]; resolve(key: string): { supply(): void } | undefined };
+  readonly outages: () => Parameters<typeof unanswered>[2];
+}
 
 type Target = Pick<RowMessage, 'name' | 'kind' | 'inspectorKey'>;
 
@@ -36,28 +47,22 @@ const tooLarge = (): CodedError =>
   optionInvalid('call', 'too large', `at most ${etcdCommandBytesMax} bytes encoded`);
 
 export class RowClient {
-  readonly #app: App;
-  readonly #node: InstanceNode;
-  readonly #actor: ActorRef<RowMessage, RowAnswer>;
-  readonly #openWithinMs: number;
+  readonly #parts: RowClientParts;
   readonly #namesOfLog = new Set<string>();
 
-  constructor(app: App, node: InstanceNode, openWithinMs: number) {
-    this.#app = app;
-    this.#node = node;
-    this.#actor = app.runtime.ref(`${localNodeName}/${nodeActorName}`);
-    this.#openWithinMs = openWithinMs;
+  constructor(parts: RowClientParts) {
+    this.#parts = parts;
   }
 
   /** See `Environment.openRows`. */
   async open(name: string, options: CallOptions): Promise<RowGroup> {
-    const { modules } = this.#app;
+    const { modules } = this.#parts;
     checkName('name', name);
     const machine = modules.resolve(name);
     if (machine === undefined)
       throw optionInvalid('name', name, `a key of the option stateMachines (${modules.keys().join(', ')})`);
     machine.supply();
-    const kind = await this.call('open', { name }, null, { timeoutMs: this.#openWithinMs, ...options });
+    const kind = await this.call('open', { name }, null, { timeoutMs: this.#parts.openWithinMs, ...options });
     return this.groupOf({ name, kind: kind as number });
   }
 
@@ -65,7 +70,7 @@ export class RowClient {
     return {
       propose: (command, limits = {}) => this.call('propose', target, command, limits),
       query: (query, limits = {}) => this.call('query', target, query, limits),
-      status: () => ({ leader: this.#node.outageOf() === undefined ? localNodeName : undefined }),
+      status: () => ({ leader: this.#parts.node.outageOf() === undefined ? localNodeName : undefined }),
     };
   }
 
@@ -76,7 +81,7 @@ export class RowClient {
   ): Promise<void> {
     if (this.#namesOfLog.has(name)) return;
     checkName('name', name);
-    const { stateMachine, timeoutMs = this.#openWithinMs, signal } = options ?? {};
+    const { stateMachine, timeoutMs = this.#parts.openWithinMs, signal } = options ?? {};
     await this.call('claim', { name }, typeof stateMachine === 'string' ? stateMachine : null, {
       timeoutMs,
       ...(signal && { signal }),
@@ -86,7 +91,7 @@ export class RowClient {
 
   call(action: RowMessage['action'], target: Target, input: unknown, options: CallOptions): Promise<unknown> {
     const send = (call: WaitingCall): void => {
-      const { traffic } = this.#app;
+      const { traffic } = this.#parts;
       const waits = 'wait' in options && options.wait === true;
       if (waits && options.timeoutMs === undefined) call.deadlineMs = Number.POSITIVE_INFINITY;
       const commands = Number(action === 'propose');
@@ -107,14 +112,14 @@ export class RowClient {
     return waitFor(
       input,
       options,
-      this.#app.clock.nowMs(),
+      this.#parts.clock.nowMs(),
       send,
       action === 'query' ? queryOptionNames : undefined,
     );
   }
 
   async #send(action: RowMessage['action'], target: Target, call: WaitingCall): Promise<void> {
-    const { clock, stopped } = this.#app;
+    const { clock, stopped } = this.#parts;
     const { signal, deadlineMs } = call;
     const input = encodeWithin(typedLimits, call.input);
     if (input.length > etcdCommandBytesMax) throw tooLarge();
@@ -124,7 +129,7 @@ export class RowClient {
       const timeoutMs = deadlineMs - clock.nowMs();
       if (timeoutMs <= 0)
         throw this.#unanswered('ERR_NO_QUORUM', 'no answer in time; the call had no effect');
-      if (!this.#node.isOpen()) continue;
+      if (!this.#parts.node.isOpen()) continue;
       const ticket = action === 'query' && signal !== undefined ? randomUUID() : undefined;
       const message: RowMessage = {
         type: 'rows',
@@ -137,9 +142,10 @@ export class RowClient {
       let answer: RowAnswer;
       try {
         const limits = { timeoutMs: Math.min(timeoutMs + graceMs, askMsMax), ...(signal && { signal }) };
-        answer = await this.#actor.ask(message, limits);
+        answer = await this.#parts.actor.ask(message, limits);
       } catch (error) {
-        if (ticket !== undefined && !stopped.aborted) this.#actor.tell({ ...message, action: 'cancel' });
+        if (ticket !== undefined && !stopped.aborted)
+          this.#parts.actor.tell({ ...message, action: 'cancel' });
         if ((action !== 'propose' && action !== 'remove') || hasCode(error, 'ERR_ABORTED')) continue;
         throw this.#unanswered('ERR_OUTCOME_UNKNOWN', `${messageOf(error)}; the call may still take effect`);
       }
@@ -149,6 +155,6 @@ export class RowClient {
   }
 
   #unanswered(code: CodedError['code'], line: string): CodedError {
-    return unanswered(code, line, this.#app.clients.of(0).outages());
+    return unanswered(code, line, this.#parts.outages());
   }
 }
