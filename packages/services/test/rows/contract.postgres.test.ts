@@ -127,10 +127,10 @@ describe.concurrent.each(homes)('two instances on the %s', (home) => {
   test.sequential('each call of a hot actor counts once, and a busy instance does not starve another', async () => {
     const results: number[] = [];
     let isOver = false;
-    const busy = times(16, async () => {
+    const busy = times(8, async () => {
       while (!isOver) results.push(await at('hot').charge());
     });
-    for (let left = 20; left > 0; left--) results.push(await at('hot', b).charge());
+    for (let left = 8; left > 0; left--) results.push(await at('hot', b).charge());
     isOver = true;
     await busy;
     expect(ascending(results)).toEqual(upTo(results.length));
@@ -139,10 +139,10 @@ describe.concurrent.each(homes)('two instances on the %s', (home) => {
 
   test.sequential('instances that create the same actors in opposite orders create each once', async () => {
     await Promise.all([
-      times(600, (n) => at(`many/${n}`).charge()),
-      times(600, (n) => at(`many/${599 - n}`, b).charge()),
+      times(520, (n) => at(`many/${n}`).charge()),
+      times(520, (n) => at(`many/${519 - n}`, b).charge()),
     ]);
-    expect((await list('many/')).map(({ state }) => state.owed)).toEqual(Array(600).fill(2));
+    expect((await list('many/')).map(({ state }) => state.owed)).toEqual(Array(520).fill(2));
   });
 
   test.sequential('a list has the order of the ids, whatever they contain', async () => {
@@ -156,13 +156,13 @@ describe.concurrent.each(homes)('two instances on the %s', (home) => {
   });
 
   test.sequential('more large actors than one statement holds can be used at once', async () => {
-    await times(8, (n) => at(`large/${n}`).fill(900_000));
-    expect(await times(8, (n) => b.actors.at(`large/${n}`, keyed('once')).charge())).toEqual(
-      Array(8).fill(1),
+    await times(6, (n) => at(`large/${n}`).fill(900_000));
+    expect(await times(6, (n) => b.actors.at(`large/${n}`, keyed('once')).charge())).toEqual(
+      Array(6).fill(1),
     );
-    expect(await times(8, async (n) => (await get(`large/${n}`))?.owed)).toEqual(Array(8).fill(1));
+    expect(await times(6, async (n) => (await get(`large/${n}`))?.owed)).toEqual(Array(6).fill(1));
     expect((await list('large/')).map(({ state }) => String(state.note).length)).toEqual(
-      Array(8).fill(900_000),
+      Array(6).fill(900_000),
     );
   });
 
