@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, type PostgresOptions } from '@quorate/consensus';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { newToken, stateMachine } from '../postgres/instances.ts';
 import { startCustomers } from './customers.ts';
 import { dumpOf, tablesOf } from './dumps.ts';
@@ -364,9 +364,10 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     await Promise.all([charge(app), app.actors.at('ada', patient).mail()]);
     const [kept, lost] = await app.jobsOf('ada', 2);
     address.leadNewTo(standby);
-    await expect
-      .poll(() => owed(app).catch((error) => error.code), { timeout: 30_000, interval: 500 })
-      .toBe(diverged.code);
+    await vi.waitFor(() => expect(owed(app)).rejects.toMatchObject(diverged), {
+      timeout: 30_000,
+      interval: 500,
+    });
     await app.cluster.stop();
     const next = await startCustomers(site, onRows(standby), hasty);
     await Promise.all([charge(next), next.actors.at('ada', patient).mail()]);

@@ -66,13 +66,14 @@ describe.concurrent('actors in rows', () => {
     const own = await site.server();
     const address = await site.address(own);
     const [quiet, busy] = await Promise.all([site.app(onRows(address)), site.app(onRows(own))]);
-    const work = async (): Promise<void> => {
-      for (let left = 130; left > 0; left--) await busy.actors.at('ada', patient).time();
+    const work = async (commits: number): Promise<void> => {
+      for (let left = commits; left > 0; left--) await busy.actors.at('ada', patient).look();
     };
     await quiet.actors.at('ada', patient).charge();
+    await busy.actors.at('ada', patient).time();
     address.leadTo(undefined);
     await own.sql("UPDATE quorate.actor_commits SET made = made - interval '8 days'");
-    await work();
+    await work(126);
     expect(
       await own.sql(
         'SELECT count(*) FROM quorate.actor_writers',
@@ -82,7 +83,7 @@ describe.concurrent('actors in rows', () => {
     address.leadTo(own);
     expect((await quiet.actors.get('ada', patient))?.owed).toBe(1);
     await own.sql("UPDATE quorate.actor_commits SET retired = retired - interval '8 days'");
-    await work();
+    await work(64);
     expect(await own.sql('SELECT count(retired) FROM quorate.actor_commits')).toBe('0');
     expect([await quiet.actors.at('ada', patient).charge(), await breaksIn(own)]).toEqual([2, 0]);
   });
