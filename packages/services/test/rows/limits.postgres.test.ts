@@ -72,7 +72,7 @@ describe.concurrent('actors in rows', () => {
     await quiet.actors.at('ada', patient).charge();
     await busy.actors.at('ada', patient).time();
     address.leadTo(undefined);
-    await own.sql("UPDATE quorate.actor_commits SET made = made - interval '8 days'");
+    await own.sql("UPDATE quorate.actor_commits SET made = made - interval '8 days' WHERE writer <> ''");
     await work(126);
     expect(
       await own.sql(
@@ -82,7 +82,9 @@ describe.concurrent('actors in rows', () => {
     ).toBe('1\nt');
     address.leadTo(own);
     expect((await quiet.actors.get('ada', patient))?.owed).toBe(1);
-    await own.sql("UPDATE quorate.actor_commits SET retired = retired - interval '8 days'");
+    await own.sql(
+      "UPDATE quorate.actor_commits SET retired = retired - interval '8 days' WHERE writer <> ''",
+    );
     await work(64);
     expect(await own.sql('SELECT count(retired) FROM quorate.actor_commits')).toBe('0');
     expect([await quiet.actors.at('ada', patient).charge(), await breaksIn(own)]).toEqual([2, 0]);
