@@ -7,6 +7,8 @@ import { startBench } from './start-bench.ts';
 test.each([
   ['limit --clients 1 --duration 30s', 'quorate-limit'],
   ['groups --groups 1 --idle 30s', 'quorate-groups'],
+  ['sql --part compare --compared 2', 'quorate-sql'],
+  ['actors --actors 2000 --clients 8', 'quorate-actors'],
 ])('kill -9 of %s leaves no process and no file', async (line, prefix) => {
   const { child, directory, ended } = startBench(line, {}, []);
   const patient = { timeout: 20_000 };

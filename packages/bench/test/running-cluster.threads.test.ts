@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** `run --config` against three processes of `quorate serve`, beside an app that writes too. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -54,9 +55,7 @@ async function startLoad(duration: string) {
   return bench;
 }
 
-test('Ctrl-C shows the result so far, and keys of a killed run are reported but kept', {
-  tags: ['nightly'],
-}, async () => {
+test('Ctrl-C shows the result so far, and keys of a killed run are reported but kept', async () => {
   await kv.put('quorate-bench/killed/k0', '', patient);
   const { child, ended } = await startLoad('1m --repeat 2');
   child.kill('SIGINT');
@@ -68,7 +67,7 @@ test('Ctrl-C shows the result so far, and keys of a killed run are reported but 
   await kv.delete('quorate-bench/killed/k0', patient);
 });
 
-test('SIGTERM removes the keys', { tags: ['nightly'] }, async () => {
+test('SIGTERM removes the keys', async () => {
   const { child, ended } = await startLoad('1m');
   child.kill('SIGTERM');
   expect((await ended).exit).toMatchObject({ status: 143, stderr: '' });

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /**
  * The shell blocks of the guide on several machines, of the runbook and of the page on members, run by bash against
  * `quorate serve` processes on loopback. Each is named by its first line; `tidy/documents.test.ts` finds those left out.

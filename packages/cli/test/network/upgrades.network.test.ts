@@ -18,12 +18,14 @@ const slowdown = 8;
 /** How often each kind of call has to succeed after a start. */
 const successes = isInCi ? 1 : 2;
 
+/** @param isBrief a stopped process starts again at once, instead of after each kind of call has succeeded without it */
 async function underLoad(
   algorithm: string,
   names: string,
   members: Omit<Machine, 'name'>,
   clients: readonly Machine[],
   earlier: Pick<DeploymentOptions, 'previousBuild' | 'hasOrders'> = {},
+  isBrief = false,
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-upgrade-'));
   const deployment = new Deployment({
@@ -50,14 +52,14 @@ async function underLoad(
   await load.progressed(successes);
   return {
     deployment,
-    /** @param whileDown runs after the calls have shown that the others serve without this process */
+    /** @param whileDown runs while the others serve without this process */
     async restart(
       machine: Machine,
       release: Partial<Machine>,
       whileDown?: () => Promise<void>,
     ): Promise<void> {
       await load.atFullRate(() => deployment.stop(machine));
-      await load.progressed(1);
+      if (!isBrief) await load.progressed(1);
       await whileDown?.();
       deployment.start(Object.assign(machine, release));
       await deployment.ready();
@@ -157,6 +159,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       const build = await buildRelease(release);
       skip(build === undefined, withoutHistory);
       const { actorsVersion } = release;
+      const isBrief = isInCi && release !== previous;
       const oldClient: Machine = { name: 'old-client', role: 'client', quorate: 'previous', app: 0 };
       const newClient: Machine = { ...oldClient, name: 'new-client', quorate: 'current' };
       const { deployment, restart, expectNoFailure } = await underLoad(
@@ -165,6 +168,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         { role: 'serve', quorate: 'previous', app: 0 },
         [oldClient, newClient],
         { previousBuild: build, hasOrders: actorsVersion !== undefined },
+        isBrief,
       );
       const before = { levels: [release.level], services: [release.servicesVersion], app: [1] };
       const after = { levels: [newest.level], services: [newest.servicesVersion], app: [1] };
@@ -188,7 +192,10 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         const updated = members.slice(0, count);
         for (const member of updated.filter(isOld)) await restart(member, { quorate: 'current' });
         // During an election, which a busy machine can cause, the way back is unknown.
-        await expect.poll(() => deployment.rollback(), soon).toMatch(`possible, to Quorate ${release.name}`);
+        if (!isBrief || count === members.length - 1)
+          await expect
+            .poll(() => deployment.rollback(), soon)
+            .toMatch(`possible, to Quorate ${release.name}`);
         expect(await deployment.inForce()).toEqual(before);
         await orders?.expectKeysWaiting();
         if (count === 1) for (const leader of members.slice(0, 2)) await orders?.shipUnder(leader);

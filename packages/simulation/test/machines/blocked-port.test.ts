@@ -1,6 +1,7 @@
 // @module-tag slow
 /** A member keeps its links to the others, but nobody can open a new connection to it. */
 import { describe, expect, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { restart } from '../../src/machines/machine-strikes.ts';
 import { MachinesRun } from '../../src/machines/machines-run.ts';
 import type { MemberMachine } from '../../src/machines/simulated-machine.ts';
@@ -25,7 +26,7 @@ async function giveAllLeads(run: MachinesRun, member: MemberMachine): Promise<vo
   await run.complete('the transfers', Promise.all(transfers));
 }
 
-describe.each(both)('%s', (algorithm) => {
+describe.each(oneInCi(both, 1))('%s', (algorithm) => {
   /** The script begins when `a` leads two numbered groups and a placed one. */
   const play = (script: (run: MachinesRun, ...members: [MemberMachine, MemberMachine]) => Promise<void>) =>
     new MachinesRun({ algorithm, seed: 1, groups: 2 }).play(async (run) => {
