@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** What the two recipes guarantee, and what they do not when a holder pauses. */
 import { Cluster } from 'quorate';
 import { Fence, Kv } from 'quorate/services';

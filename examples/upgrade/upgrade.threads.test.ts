@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** The example does what it tells. */
 import { expect, test } from 'vitest';
 import { runExample, temporaryDirectory } from '../run-example.ts';

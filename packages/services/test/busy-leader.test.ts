@@ -75,7 +75,7 @@ test('slow calls of actors with a version cost no leadership', () =>
     expect(elections).toEqual([]);
   }));
 
-test('actors without a version keep their rate at three times the capacity', () =>
+test('actors without a version keep their rate at three times the capacity', { tags: ['nightly'] }, () =>
   play(async (world) => {
     const url = new URL('simulated:worker');
     const worker = defineDurableActor({ state: {}, methods: { work: () => world.spend(10) } });
@@ -101,4 +101,5 @@ test('actors without a version keep their rate at three times the capacity', () 
     expect(counts['ok']).toBeGreaterThan(1_000);
     expect(counts['ERR_OUTCOME_UNKNOWN'] ?? 0).toBeLessThan(30);
     await workers.at('0', { timeoutMs: 500 }).work();
-  }));
+  }),
+);

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Competing candidates, over many seeds: nearly always there is a leader within a few election timeouts. */
 import type { NodeId } from '@quorate/core';
 import { afterEach, expect, test } from 'vitest';

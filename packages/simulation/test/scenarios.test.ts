@@ -1,17 +1,14 @@
 // @module-tag slow
 /**
  * Plays every scenario under every protocol that it names: all expectations hold, and the output is that of the
- * transcript. The guards of `planted-guards.test.ts` are prepared but stay in, so this is also its counter-check.
+ * transcript. The guards of `planted-guards.test.ts` stay in, so this is also its counter-check.
  * `quorate-bench sim --scenario NAME --rewrite` writes the output anew.
  */
 import { describe, expect, test } from 'vitest';
+import { readScenario, scenarioNames } from '../src/scenario/catalogue.ts';
+import { firstDifference, playTranscript } from '../src/scenario/play.ts';
+import { renderTranscript } from '../src/scenario/transcript.ts';
 import { plantedGuards } from './guards/planted-guards.ts';
-import { prepare } from './guards/take-out.ts';
-
-prepare(plantedGuards.flatMap(({ removals }) => removals));
-const { readScenario, scenarioNames } = await import('../src/scenario/catalogue.ts');
-const { firstDifference, playTranscript } = await import('../src/scenario/play.ts');
-const { renderTranscript } = await import('../src/scenario/transcript.ts');
 
 const transcripts = scenarioNames().map((name) => readScenario(name));
 

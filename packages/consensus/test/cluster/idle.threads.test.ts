@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** An idle cluster does almost nothing, counted in messages and wake-ups, which a busy machine does not increase. */
 import type { Cluster } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';

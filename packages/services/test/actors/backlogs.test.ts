@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** A quiet actor does not wait behind the timers, messages or reads of slow ones. */
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';

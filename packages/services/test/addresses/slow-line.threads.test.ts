@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Bulk data over real sockets at 5 Mbit/s: it is sent once, and costs no lock and no election. */
 import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync } from 'node:fs';

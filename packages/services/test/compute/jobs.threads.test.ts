@@ -40,7 +40,7 @@ describe('on one cluster', () => {
     await expect(run).rejects.toMatchObject({ code: 'ERR_ABORTED' });
   }
 
-  test('6,000 inputs are read a window at a time', async () => {
+  test('6,000 inputs are read a window at a time', { tags: ['nightly'] }, async () => {
     let yielded = 0;
     let aheadMax = 0;
     function* inputs(): Generator<unknown> {

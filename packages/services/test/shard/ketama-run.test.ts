@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Servers, keys and checksum are from ketama.servers, ketama_test.c and test.sh of github.com/RJ/ketama. */
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';

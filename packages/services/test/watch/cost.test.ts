@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag nightly
 /** Watches cost what they deliver. Each check is also run with a planted bug, which has to turn it red. */
 import { algorithms } from '@quorate/consensus';
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
