@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { measurePostgres } from '../dist/postgres/measure-postgres.js';
 
 test('each row has the rates of the actors and of the transactions, whose sums were checked', async () => {
-  const conditions = { clients: [4], instances: [2], rounds: 1, durationMs: 200 };
+  const conditions = { counters: 200, clients: [4], instances: [2], rounds: 1, durationMs: 200 };
   const positive = expect.toSatisfy((rate: number) => rate > 0);
   expect(await measurePostgres(conditions, () => undefined)).toMatchObject({
     server: expect.stringMatching(/^PostgreSQL \d+/),

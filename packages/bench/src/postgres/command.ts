@@ -4,7 +4,7 @@ import { clientCount, count, list, option, time } from '../options.ts';
 import { showCount } from '../report/figures.ts';
 import { clientsColumn } from '../terminal/run-tables.ts';
 import { figure, label, renderTable } from '../terminal/table.ts';
-import { counters, measurePostgres, type PostgresRow, poolSize } from './measure-postgres.ts';
+import { measurePostgres, type PostgresRow, poolSize } from './measure-postgres.ts';
 
 interface PostgresFlags {
   readonly clients: number[];
@@ -12,6 +12,8 @@ interface PostgresFlags {
   readonly rounds: number;
   readonly duration: number;
 }
+
+const counters = 10_000;
 
 const difference = `Each call raises a random one of ${showCount(counters)} counters: a durable actor in the log,
 one in rows, or a plain row in BEGIN, SELECT FOR UPDATE, UPDATE and COMMIT.
@@ -41,7 +43,7 @@ export const postgresCommand = defineMeasurement({
     option('--duration <time>', 'time per measurement in each round', time(10, 600_000), '1s'),
   ],
   async measure({ clients, instances, rounds, duration }: PostgresFlags, onProgress) {
-    const conditions = { clients, instances, rounds, durationMs: duration };
+    const conditions = { counters, clients, instances, rounds, durationMs: duration };
     return { conditions, ...(await measurePostgres(conditions, onProgress)) };
   },
   tables: ({ server, rows }, { rounds, duration }) => [

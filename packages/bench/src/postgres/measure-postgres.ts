@@ -13,10 +13,10 @@ import { isInstalled, loadClient } from '../peers/client-packages.ts';
 import { withPostgres } from '../peers/postgres-server.ts';
 import type { OnProgress } from '../progress.ts';
 
-export const counters = 10_000;
 export const poolSize = 10;
 
 export interface PostgresConditions {
+  readonly counters: number;
   /** The calls in flight at each instance. */
   readonly clients: readonly number[];
   readonly instances: readonly number[];
@@ -30,6 +30,8 @@ export interface PostgresRow extends Ratio {
   readonly clients: number;
   readonly inRows: Ratio;
 }
+
+type Size = Readonly<Record<'instances' | 'counters', number>>;
 
 /** Many counters, of which a call raises a random one. */
 interface Counters {
@@ -52,11 +54,12 @@ export function measurePostgres(conditions: PostgresConditions, onProgress: OnPr
         for (const [at, instances] of conditions.instances.entries()) {
           const share: OnProgress = (done, note) =>
             onProgress((at + done) / conditions.instances.length, note);
+          const size = { instances, counters: conditions.counters };
           const forRows = { url, prefix: `/rows-${at}`, actors: 'rows', connectionsMax: poolSize } as const;
-          const measured = await withTransactions(url, instances, (plain, version) => {
+          const measured = await withTransactions(url, size, (plain, version) => {
             server = `PostgreSQL ${version}`;
-            return withActors({ url, prefix: `/log-${at}` }, instances, (inLog) =>
-              withActors(forRows, instances, (inRows) =>
+            return withActors({ url, prefix: `/log-${at}` }, size, (inLog) =>
+              withActors(forRows, size, (inRows) =>
                 compareCounters({ inLog, plain, inRows }, conditions, share),
               ),
             );
@@ -79,7 +82,7 @@ async function compareCounters(
   const load = (system: Counters, clients: number) => (durationMs: number) => {
     const call = (add: Counters['instances'][number]): Promise<unknown> => {
       calls.set(system, (calls.get(system) ?? 0) + 1);
-      return add(randomInt(counters));
+      return add(randomInt(conditions.counters));
     };
     return measureInstances(system.instances, call, { clients, durationMs });
   };
@@ -101,7 +104,7 @@ async function compareCounters(
 
 function withTransactions<T>(
   url: string,
-  instances: number,
+  { instances, counters }: Size,
   work: (system: Counters, version: string) => Promise<T>,
 ): Promise<T> {
   const { Pool } = loadClient<typeof Pg>('pg');
@@ -147,7 +150,7 @@ function openPlayers(cluster: Cluster) {
 
 function withActors<T>(
   postgres: PostgresOptions,
-  instances: number,
+  { instances, counters }: Size,
   work: (system: Counters) => Promise<T>,
   started: readonly Players[] = [],
 ): Promise<T> {
@@ -158,7 +161,7 @@ function withActors<T>(
     async (cluster) => {
       const last = await openPlayers(cluster);
       const all = [...started, last];
-      if (all.length < instances) return withActors(postgres, instances, work, all);
+      if (all.length < instances) return withActors(postgres, { instances, counters }, work, all);
       await Promise.all(Array.from({ length: counters }, (_, id) => last.at(String(id), unhurried).add()));
       return work({
         instances: all.map((players) => (id) => players.at(String(id), unhurried).add()),
