@@ -6,6 +6,7 @@ import { defineStateMachine } from '@quorate/consensus';
 import { renewsLeaseKey } from '@quorate/consensus/internal';
 import { type CodedError, invariant } from '@quorate/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { World } from '../src/world/world.ts';
 import { ways } from './ways.ts';
 
@@ -69,7 +70,7 @@ async function start(way: string) {
   return { world, cluster, clusters, elections, timed };
 }
 
-describe.each(Object.keys(ways))('%s', (way) => {
+describe.each(oneInCi(Object.keys(ways), 2))('%s', (way) => {
   test('a first bulk load succeeds in order and at full speed, while others are served', async () => {
     const { world, cluster, elections, timed } = await start(way);
     const beganMs = world.time.nowMs;
