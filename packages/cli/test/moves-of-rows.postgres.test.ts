@@ -14,7 +14,7 @@ const multiply = (count: number): string => `INSERT INTO quorate.actor_states
 const digestOf = (schema: string): string =>
   `SELECT count(*), sum(hashtext(md5(id || timers || state) || tag)) FROM ${schema}.actor_states`;
 
-async function moveOutAndIn(actors: number): Promise<void> {
+async function moveOutAndIn(actors: number, { exceedsMemory = false } = {}): Promise<void> {
   await using server = await RealPostgres.start('fsync=off');
   const folder = new Folder();
   cpSync(
@@ -34,7 +34,17 @@ async function moveOutAndIn(actors: number): Promise<void> {
 
   expect(await run('restore in --config quorate.json')).toMatchObject(success(/In rows +archive/, /^$/));
   await server.sql(multiply(actors));
-  expect(await run('backup out --close')).toMatchObject(success(/2 groups/, /Pass 1, MiB.*Pass 2, MiB/s));
+  // A closing backup makes the same copy twice.
+  const [flag, passes] = exceedsMemory ? ['', /Pass 1, MiB/] : [' --close', /Pass 1, MiB.*Pass 2, MiB/s];
+  expect(await run(`backup out${flag}`)).toMatchObject(success(/2 groups/, passes));
+  if (exceedsMemory) {
+    const postgres = { url: server.url, schema: 'moved', actors: 'rows', scratchDirectory: './missing' };
+    folder.write('cramped.json', { storage: { postgres } });
+    expect((await run('restore out --config cramped.json')).stderr).toMatch(
+      /scratchDirectory.*ERR_DISK_FULL/s,
+    );
+    expect(await server.sql("SELECT to_regnamespace('moved')")).toBe('');
+  }
   expect(await run('restore out --config moved.json')).toMatchObject(
     success(/In rows +archive/, /MiB restored: \d+ of \d+/),
   );
@@ -48,5 +58,5 @@ test('actors move into rows and out of them without their modules, with progress
 test(
   'a million actors move in both directions within a heap of 256 MiB',
   { tags: ['long'], timeout: 1_800_000 },
-  () => moveOutAndIn(1_000_000),
+  () => moveOutAndIn(1_000_000, { exceedsMemory: true }),
 );

@@ -1,7 +1,7 @@
 /** What a restore into rows keeps, and what it leaves behind when it fails. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, type RestoreProgress } from '@quorate/consensus';
+import { type BackupProgress, Cluster, type RestoreProgress } from '@quorate/consensus';
 import { afterAll, expect, test } from 'vitest';
 import * as archive from '../../actors/stored-archive.ts';
 import { type Carts, cartModule, onRows, open, patient, RealPostgres, Site } from '../site.ts';
@@ -16,7 +16,7 @@ const countOf = async (rows: string): Promise<number> =>
   Number(await server.sql(`SELECT count(*) FROM ${rows}`));
 const actorsIn = (schema: string): Promise<number> => countOf(`${schema}.actor_states WHERE id <> ''`);
 
-test('backups of earlier releases become rows, and come back whole', async () => {
+test('a backup of 0.4.0 becomes rows, and comes back whole', async () => {
   const progress: RestoreProgress[] = [];
   const postgres = onRows(server, { schema: 'earlier' });
   await Cluster.restore(stored('backup-0.4.0'), { postgres, onProgress: (one) => progress.push(one) });
@@ -26,12 +26,22 @@ test('backups of earlier releases become rows, and come back whole', async () =>
   await Cluster.restore(path('earlier'), storage);
   await using cluster = await start({ storage, stateMachines: archive.stateMachines });
   await archive.expectWhole(cluster);
+});
 
-  // Its actors are not in pages.
-  const { inRows } = await Cluster.restore(stored('backup-0.3.0'), {
-    postgres: onRows(server, { schema: 'heap' }),
-  });
-  expect(inRows).toEqual(['left', 'right']);
+test('actors of 0.3.0 and messages to a name without a group move in and out, although connections break', async () => {
+  await using site = new Site();
+  const address = await site.address(server);
+  const postgres = onRows(address, { schema: 'cut' });
+  address.loseAnswerTo('"states":');
+  await Cluster.restore(stored('backup-0.3.0'), { postgres });
+  address.loseAnswerTo('actor_scan_1');
+  let attempts = 0;
+  const onProgress = ({ attempt }: BackupProgress): void => {
+    attempts = attempt;
+  };
+  await Cluster.backup(path('cut'), { postgres, onProgress });
+  const { inRows } = await Cluster.restore(path('cut'), { postgres: onRows(server, { schema: 'heap' }) });
+  expect({ attempts, inRows }).toEqual({ attempts: 2, inRows: ['left', 'right'] });
   const parts = [
     "states WHERE id <> ''",
     'wakes WHERE due > 0',

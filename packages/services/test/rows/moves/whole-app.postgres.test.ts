@@ -12,7 +12,7 @@ const path = (name: string): string => join(server.folder, name);
 /** The messages to `right` have to wait. */
 const withoutReceiver = { stateMachines: { left: stateMachines.left } };
 
-test.concurrent('an app moves from disks to rows and out again under load, and each change counts once', async () => {
+test.concurrent('an app moves under load from disks to rows, the log, rows and disks, and each change counts once', async () => {
   const [inFolder, outFolder, directory] = [path('in'), path('out'), path('restored')];
   const url = urlOf(await server.startPooler());
   const payments = new Payments();
@@ -35,25 +35,25 @@ test.concurrent('an app moves from disks to rows and out again under load, and e
   const { inRows, inLog } = await Cluster.restore(inFolder, { postgres });
   expect({ inRows, inLog }).toEqual({ inRows: ['left'], inLog: [] });
 
-  // Nothing has run since, so this backup has to return the messages to the outbox of their sender.
   const [log, again] = [
     { url, prefix: '/log' },
     { ...postgres, schema: 'again' },
   ];
-  await Cluster.backup(path('unused'), { postgres });
-  await Cluster.restore(path('unused'), { postgres: log });
-  {
-    await using cluster = await start({ storage: { postgres: log } });
+  for (const [from, to] of [
+    [postgres, log],
+    [log, again],
+  ] as const) {
+    await using cluster = await start({ storage: { postgres: from } });
+    if (from === postgres) await expectEachOnce(cluster, payments.acknowledged);
     const bank = await openBank(cluster);
     await payments.make(bank);
-    await payments.during(bank, cluster.backup(path('of-log'), { close: true }));
+    await payments.during(bank, cluster.backup(path(from.prefix), { close: true }));
+    await Cluster.restore(path(from.prefix), { postgres: to });
   }
-  await Cluster.restore(path('of-log'), { postgres: again });
   {
-    await using cluster = await start({ storage: { postgres: again } });
+    await using cluster = await start({ ...withoutReceiver, storage: { postgres: again } });
     // A read would run the timers too, and so hide a missing wake.
     await until(server, "count(*) = 0 FROM again.actor_states WHERE timers <> ''");
-    await expectEachOnce(cluster, payments.acknowledged);
     const bank = await openBank(cluster);
     {
       await using jobs = await Jobs.open(cluster, { ...patient, work: [] });

@@ -4,6 +4,7 @@ import type { Store } from '../../../platform/stores/store.ts';
 import type { WrittenRow } from '../../format/moved-rows.ts';
 import { takenOver } from '../../move/fill-prefix.ts';
 import { retrying } from '../../move/retrying.ts';
+import { bytea, Values } from '../contents-json.ts';
 import { restoreStatementFor } from '../sql/restores.ts';
 
 export interface RowTarget {
@@ -48,13 +49,13 @@ export class RowFiller {
 
   /** @throws CodedError ERR_STATE_DIVERGED unless the server has every batch */
   confirm(): Promise<void> {
-    return this.#send({}, '');
+    return this.#send({}, new Values());
   }
 
-  async #send(batch: object, placed: string): Promise<void> {
+  async #send(batch: object, placed: Values): Promise<void> {
     const { cluster, prefix } = this.#filling;
     const request = JSON.stringify({ ...this.#filling, ...batch, number: ++this.#batches });
-    const outcome = await call(this.#target, [cluster, request, Buffer.from(placed, 'latin1')]);
+    const outcome = await call(this.#target, [cluster, request, placed.bytes]);
     if (outcome === 'done') return;
     if (outcome === 'replaced') throw takenOver(prefix);
     const line =
@@ -95,7 +96,7 @@ const forms: Readonly<Record<string, Readonly<Record<string, 'text' | 'place'>>>
 
 class Batch {
   readonly tables: Record<string, object[]> = {};
-  placed = '';
+  readonly placed = new Values();
   count = 0;
   bytes = 0;
 
@@ -105,10 +106,7 @@ class Batch {
       const form = forms[table]?.[column];
       if (typeof value !== 'string' || form === 'text') continue;
       this.bytes += value.length;
-      if (form === 'place') {
-        row[column] = [this.placed.length, value.length];
-        this.placed += value;
-      } else row[column] = `\\x${Buffer.from(value, 'latin1').toString('hex')}`;
+      row[column] = form === 'place' ? this.placed.placeOf(value) : bytea(value);
     }
     this.tables[table] ??= [];
     this.tables[table].push(row);
