@@ -41,7 +41,7 @@ async function moveOutAndIn(actors: number, { exceedsMemory = false } = {}): Pro
     const postgres = { url: server.url, schema: 'moved', actors: 'rows', scratchDirectory: './missing' };
     folder.write('cramped.json', { storage: { postgres } });
     expect((await run('restore out --config cramped.json')).stderr).toMatch(
-      /scratchDirectory.*ERR_DISK_FULL/s,
+      /ERR_DISK_FULL.*scratchDirectory/s,
     );
     expect(await server.sql("SELECT to_regnamespace('moved')")).toBe('');
   }

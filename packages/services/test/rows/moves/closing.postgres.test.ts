@@ -9,6 +9,7 @@ import { type Carts, cartModule, onRows, patient, RealPostgres, Site, until } fr
 
 const server = await RealPostgres.start('fsync=off');
 afterAll(() => server.stop());
+const backup = join(import.meta.dirname, '../../actors/stored-data/backup-0.5.0');
 const path = (name: string): string => join(server.folder, name);
 
 test('a closing backup that is repeated after an interruption waits for a commit in flight', async () => {
@@ -54,7 +55,7 @@ test('a closing backup that is repeated after an interruption waits for a commit
 
 test('a prefix stays open if its actors are too large, the folder lacks room, or a table is incomplete', async () => {
   const postgres = onRows(server, { schema: 'checked' });
-  await Cluster.restore(join(import.meta.dirname, '../../actors/stored-data/backup-0.5.0'), { postgres });
+  await Cluster.restore(backup, { postgres });
   const expectRefusal = async (text: RegExp, more = {}): Promise<void> => {
     await expect(Cluster.backup(path('refused'), { postgres, close: true, ...more })).rejects.toThrow(text);
     expect(readdirSync(path('refused'))).toEqual([]);
@@ -74,4 +75,32 @@ test('a prefix stays open if its actors are too large, the folder lacks room, or
     "CREATE OR REPLACE FUNCTION checked.actor_size_1(owner text) RETURNS bigint LANGUAGE sql AS 'SELECT 2 ^ 36'",
   );
   await expectRefusal(/65536 MiB; allowed: 32768 MiB. Use pg_dump/);
+});
+
+test('a page of a scan reads few buffers, by a plan that was made for tiny tables', async () => {
+  await using site = new Site();
+  await Cluster.restore(backup, { postgres: onRows(server, { schema: 'grown' }) });
+  const session = await site.session(server);
+  const rows = {
+    states: "1, 1, 1, 9, 0, int4send(n), '', padding",
+    entries: '1, 9, int4send(n), padding',
+    keys: "1, 9, int4send(n), '', padding",
+    jobs: 'n, 0, 9, 0, NULL, padding',
+    messages: 'n, 0, 9, NULL, padding',
+  };
+  const buffersOf = async (table: string): Promise<number> => {
+    const { rows } = await session.query(
+      `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) SELECT grown.actor_scan_1('${table}', 9, true)`,
+    );
+    const [{ Plan }] = rows[0]['QUERY PLAN'];
+    return Plan['Shared Hit Blocks'] + Plan['Shared Read Blocks'];
+  };
+  await server.sql("INSERT INTO grown.actor_collections VALUES (1, 1, 9, 'ada', 'one', '', '')");
+  for (const [table, row] of Object.entries(rows)) {
+    await buffersOf(table);
+    await server.sql(`INSERT INTO grown.actor_${table} SELECT ${row}
+      FROM generate_series(1, 20000) n, (SELECT repeat('x', 200)::bytea) p (padding)`);
+    // The table has over 600 pages.
+    expect(await buffersOf(table), table).toBeLessThan(300);
+  }
 });
