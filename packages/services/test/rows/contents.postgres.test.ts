@@ -326,3 +326,14 @@ describe('three instances on rows', () => {
     expect(await heard('pioneer', 2)).toMatchObject([{ value: 1 }, { value: 2 }]);
   });
 });
+
+test('thousands of slow messages on rows hold up neither the timer nor the message of another actor', async () => {
+  await stop();
+  storage = onRows(pooler, { prefix: '/crowded' });
+  apps = [await start()];
+  await at('crier').broadcast('ponder', 3_000);
+  // A read would run the timer, which sends the message.
+  await at('bystander').post('account', 'sleeper', 'trim');
+  await until(server, "count(*) = 1 FROM quorate.actor_states WHERE id = 'sleeper' AND timers = ''");
+  await heard('sleeper', 1);
+});

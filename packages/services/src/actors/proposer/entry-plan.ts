@@ -44,6 +44,8 @@ export class EntryPlan {
   left: (readonly [id: string, message?: number])[] | undefined;
   /** The actors whose timers and messages wait for a later entry. */
   waiting: Set<string> | undefined;
+  /** See `ProposerState`. */
+  threadless: Set<string> | undefined;
   /** Whether work was left to an entry in flight. Only a later entry shows if that one was lost. */
   reliesOnInFlight = false;
   readonly #parts: EntryParts;
@@ -210,6 +212,7 @@ export class EntryPlan {
     if (suspect === undefined || threads === undefined) return true;
     const hasRoom = task.call !== undefined || (this.#suspects?.size ?? 0) < suspectsMax;
     const hasThread = hasRoom && slow.hasThreadFor(suspect, threads);
+    if (!hasThread) this.threadless?.add(task.id);
     if (!hasThread && task.message?.handler === suspect.name)
       this.#crowded = (this.#crowded ?? new Set<string>()).add(suspect.name);
     if (hasThread) this.#suspects = (this.#suspects ?? new Set<string>()).add(task.id);

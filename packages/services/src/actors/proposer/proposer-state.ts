@@ -29,6 +29,8 @@ export interface ProposerState
   readonly wall: Readonly<Pick<WallTime, 'nowMs' | 'startMs'>>;
   /** Set if collections are not at hand. It returns the answer to a `Question`, and may call `answer` several times. */
   readonly fetchFor?: (question: Question, answer: (stored: StoredCollections) => unknown) => unknown;
+  /** If it is set, the proposer adds the actors whose slow handlers have to wait for a thread. */
+  readonly threadless?: Set<string>;
   /** See `ActorTable`. */
   readonly actors: {
     readonly size: number;

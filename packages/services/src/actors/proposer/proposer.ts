@@ -100,6 +100,11 @@ export class Proposer implements EffectSource {
     return `cannot serve the actors "${mail.name}" (${failure.line})`;
   }
 
+  /** The actors that are in a slow turn. */
+  get slowActors(): Iterable<string> {
+    return this.#parts.slow.actors;
+  }
+
   prepare(commands: readonly unknown[], proposing: Proposing): Prepared | Promise<Prepared> {
     if (commands.length > 0 && !commands.some(isCall)) return undefined;
     this.#begin(proposing);
@@ -225,6 +230,7 @@ export class Proposer implements EffectSource {
     const turns = new EntryTurns(this.#parts, draft, commands, proposing);
     const plan = new EntryPlan(this.#parts, proposing, turns, this.#lastTag);
     if (isWake) {
+      plan.threadless = state.threadless;
       // The inbox still has the messages of an entry in flight. A second run could not count, nor could what builds on it.
       plan.reliesOnInFlight = this.#inFlight.outputs.some(({ takesMessages }) => takesMessages);
       this.#dueWork.addTo(plan, state, wall.nowMs, {

@@ -61,6 +61,10 @@ export class SlowTurns {
     return this.#byActor.size + this.#reserved.size + this.#suspects.size === 0;
   }
 
+  get actors(): Iterable<string> {
+    return this.#byActor.keys();
+  }
+
   add(exchange: TurnExchange, task: Task, run: Run, began: EntryFacts, baseTag: number | undefined): void {
     const encodedCall =
       task.call && task.call[4] === undefined ? encodeWithin(taskLimits, task.call) : undefined;

@@ -5,11 +5,12 @@ import { textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
 import type { JobOutbox } from './job-outbox.ts';
 import { Steps } from './steps.ts';
+import type { WakeQueue } from './wake-queue.ts';
 
 export interface Polled {
   readonly name: string;
   readonly kind: number;
-  readonly hasRoomForWakes: boolean;
+  readonly wakes: Pick<WakeQueue, 'hasRoomForTimers' | 'hasRoomForMail'>;
   /** Whether its code has lately been too old for an actor. */
   readonly yields: boolean;
   readonly outbox: Pick<JobOutbox, 'isAwaited' | 'notePoll'>;
@@ -88,20 +89,17 @@ export class Poller {
   }
 
   /** As on the log, messages and jobs move even while the clocks do not agree. */
-  #requestOf(
-    { kind, hasRoomForWakes, yields, outbox }: Polled,
-    cursors: Cursors,
-    isAgreed: boolean,
-  ): RowPoll {
+  #requestOf({ kind, wakes, yields, outbox }: Polled, cursors: Cursors, isAgreed: boolean): RowPoll {
     const nowMs = this.#host.clock.nowMs();
     if (nowMs >= cursors.rewindAtMs)
       Object.assign(cursors, { ...rewound, rewindAtMs: nowMs + rewindEveryMs });
+    if (!wakes.hasRoomForMail || !wakes.hasRoomForTimers) this.#steps.within(pollEveryMs / 10);
     return {
       kind,
       yields,
       wantsJobs: outbox.isAwaited,
-      lanesFromMs: hasRoomForWakes ? cursors.lanesFromMs : null,
-      wakesFromMs: isAgreed && hasRoomForWakes ? cursors.wakesFromMs : null,
+      lanesFromMs: wakes.hasRoomForMail ? cursors.lanesFromMs : null,
+      wakesFromMs: isAgreed && wakes.hasRoomForTimers ? cursors.wakesFromMs : null,
       keysFromMs: isAgreed && nowMs >= cursors.sweepAtMs ? cursors.keysFromMs : null,
     };
   }
@@ -115,10 +113,11 @@ export class Poller {
       else cursors.sweepAtMs = this.#host.clock.nowMs() + sweepEveryMs;
     }
     if (jobs !== null) polled.outbox.notePoll(jobs);
-    if (lanes === null) return this.#steps.within(pollEveryMs / 10);
-    cursors.lanesFromMs = lanes.fromMs;
-    for (const id of lanes.ids) polled.deliver(textOf(id));
-    if (lanes.nextMs !== null && !polled.yields) this.#steps.within(pollMsMin);
+    if (lanes !== null) {
+      cursors.lanesFromMs = lanes.fromMs;
+      for (const id of lanes.ids) polled.deliver(textOf(id));
+      if (lanes.nextMs !== null && !polled.yields) this.#steps.within(pollMsMin);
+    }
     if (wakes === null) return;
     cursors.wakesFromMs = wakes.fromMs;
     if (wakes.ids.length > 0) polled.wake(wakes.ids.map(textOf));

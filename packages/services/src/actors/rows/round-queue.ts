@@ -9,12 +9,14 @@ import { firstOf, Request } from './request.ts';
 import type { RoundResult, RoundRunner } from './round.ts';
 import { Steps } from './steps.ts';
 import { dueTimeOf, type View } from './view.ts';
+import type { WakeQueue } from './wake-queue.ts';
 
 export interface RoundQueueParts {
   readonly host: RowHost;
   readonly loader: Loader;
   readonly backlogs: Backlogs;
   readonly runner: RoundRunner;
+  readonly wakes: WakeQueue;
   /** Called with the view of each round, after its commit. */
   readonly onRound: (view: View) => void;
   /** Reports a failure that no caller receives. */
@@ -37,7 +39,7 @@ export class RoundQueue {
   readonly #parts: RoundQueueParts;
   readonly #steps: Steps;
   readonly #calls = new Set<WaitingCall>();
-  readonly #wakes = new Map<string, Need>();
+  readonly #wakes: WakeQueue;
   #size = round.sizeMax;
   #pauseMs = 0;
   /** An instance with a slow link gets longer turns. */
@@ -45,11 +47,8 @@ export class RoundQueue {
 
   constructor(parts: RoundQueueParts) {
     this.#parts = parts;
+    this.#wakes = parts.wakes;
     this.#steps = new Steps(parts.host.clock, () => this.#step());
-  }
-
-  get hasRoomForWakes(): boolean {
-    return this.#wakes.size < round.sizeMax;
   }
 
   /** To be awaited before any other use. A release that only reads has shown its defaults too. */
@@ -71,18 +70,14 @@ export class RoundQueue {
 
   /** Without ids, it only records the defaults that are missing. */
   wake(ids: readonly string[]): void {
-    for (const id of ids) this.#addWake({ id, isWoken: true });
+    for (const id of ids) this.#wakes.add({ id, isWoken: true });
     this.#steps.within(0);
   }
 
   /** Messages wait for this actor. */
   deliver(id: string): void {
-    this.#addWake({ id, hasMail: true });
+    this.#wakes.add({ id, hasMail: true });
     this.#steps.within(0);
-  }
-
-  #addWake(need: Need): void {
-    this.#wakes.set(need.id, { ...this.#wakes.get(need.id), ...need });
   }
 
   async #step(): Promise<void> {
@@ -99,8 +94,7 @@ export class RoundQueue {
       hasFailed = true;
       for (const { request } of calls) request.reject(error);
     }
-    const wakes = firstOf(this.#wakes.values(), this.#size);
-    for (const { id } of wakes) this.#wakes.delete(id);
+    const wakes = this.#wakes.take(this.#size, runner.proposer.slowActors);
     try {
       if (wakes.length > 0 || runner.proposer.mayLackDefaults)
         hasAdvanced = (await this.#runWakes(wakes)) || hasAdvanced;
@@ -117,7 +111,7 @@ export class RoundQueue {
     );
     this.#turnMs = within(turnMs, turnMsMax, Math.ceil(Math.max(3 * tookMs, 0.9 * this.#turnMs)));
     this.#pauseMs = hasAdvanced ? 0 : within(pauseMsMin, pauseMsMax, this.#pauseMs + 1);
-    if (this.#calls.size + this.#wakes.size > 0) this.#steps.within(this.#pauseMs);
+    if (this.#calls.size > 0 || !this.#wakes.isEmpty) this.#steps.within(this.#pauseMs);
   }
 
   /** @returns whether a call was answered, or can run in the next round */
@@ -130,7 +124,7 @@ export class RoundQueue {
     }
     if (running.length === 0) return false;
     for (const loaded of view.loaded.values())
-      if (loaded.turn === 'own' && this.#wakes.get(loaded.id)?.hasMail) loaded.keepsTurn = true;
+      if (loaded.turn === 'own' && this.#wakes.hasMail(loaded.id)) loaded.keepsTurn = true;
     for (const { request } of running) request.awaits = 'commit';
     const { logged, stored, lost } = await this.#run(
       view,
@@ -160,11 +154,12 @@ export class RoundQueue {
   /** @returns whether a wake is done, has changed its actor, or can run in the next round */
   async #runWakes(needs: readonly Need[]): Promise<boolean> {
     const [view, covered] = await this.#load(needs);
-    for (const need of needs.slice(covered.length)) this.#addWake(need);
+    for (const need of needs.slice(covered.length)) this.#wakes.add(need);
     const { stored, lost, withMail } = await this.#run(view, []);
-    for (const id of withMail) this.#addWake({ id, hasMail: true });
+    for (const id of withMail) this.#wakes.add({ id, hasMail: true });
     for (const need of covered)
-      if (view.loaded.get(need.id)?.turn === 'other' || lost.has(need.id)) this.#addWake(need);
+      if (view.loaded.get(need.id)?.turn === 'other' || lost.has(need.id)) this.#wakes.add(need);
+    this.#wakes.shed(view.threadless);
     return (
       stored.includes(true) ||
       view.ready.some(({ id, entries }) => entries?.discarded || !this.#wakes.has(id))
@@ -181,7 +176,7 @@ export class RoundQueue {
     const result = await this.#parts.runner.run(view, calls, this.#turnMs);
     const { nowMs, isAgreed } = view.wall;
     for (const { id, actor } of view.ready)
-      if (isAgreed && dueTimeOf(actor) <= nowMs && !view.left.has(id)) this.#addWake({ id, isWoken: true });
+      if (isAgreed && dueTimeOf(actor) <= nowMs && !view.left.has(id)) this.#wakes.add({ id, isWoken: true });
     this.#parts.onRound(view);
     return result;
   }

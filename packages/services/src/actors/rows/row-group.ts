@@ -14,6 +14,7 @@ import { RowQueries } from './reading/row-queries.ts';
 import { type RoundParts, RoundRunner } from './round.ts';
 import { RoundQueue } from './round-queue.ts';
 import { dueTimeOf, type View } from './view.ts';
+import { WakeQueue } from './wake-queue.ts';
 
 export interface RowGroupParts extends RoundParts {
   readonly name: string;
@@ -33,6 +34,7 @@ export class RowGroup implements RowKind, Polled {
   readonly name: string;
   readonly kind: number;
   readonly outbox: JobOutbox;
+  readonly wakes: WakeQueue = new WakeQueue();
   readonly #parts: RowGroupParts;
   readonly #runner: RoundRunner;
   readonly #queue: RoundQueue;
@@ -54,7 +56,7 @@ export class RowGroup implements RowKind, Polled {
     const backlogs = new Backlogs(parts);
     const runner = new RoundRunner({
       ...parts,
-      claims: (to) => parts.poller.find(to)?.hasRoomForWakes === true,
+      claims: (to) => parts.poller.find(to)?.wakes.hasRoomForMail === true,
       onPrepared: (view): void => loader.noteMisses(view),
       onStored: (output) => {
         backlogs.noteStored(output);
@@ -85,6 +87,7 @@ export class RowGroup implements RowKind, Polled {
       loader,
       backlogs,
       runner,
+      wakes: this.wakes,
       onRound: (view) => this.#noteRound(view),
       onFailure: (line) => this.noteFailure(line),
     });
@@ -105,10 +108,6 @@ export class RowGroup implements RowKind, Polled {
 
   get problem(): string | undefined {
     return this.#recent(this.#failure) ?? this.#runner.proposer.problem ?? this.#recent(this.#left);
-  }
-
-  get hasRoomForWakes(): boolean {
-    return this.#queue.hasRoomForWakes;
   }
 
   get yields(): boolean {

@@ -42,6 +42,7 @@ export class View implements ProposerState {
   readonly messages = new Map<number, LoadedMessage>();
   /** The actors that this code is too old to run, each with the reason. */
   readonly left = new Map<string, string>();
+  readonly threadless = new Set<string>();
   readonly defaults: Defaults;
   readonly wall: Moment;
   readonly mail: ProposerState['mail'];

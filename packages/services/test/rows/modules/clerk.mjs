@@ -29,6 +29,9 @@ export default defineDurableActor({
     post({ id, state, send }, name, to, method, count = 1, options = {}) {
       for (let left = count; left > 0; left--) Object(send(name, to, options))[method]([id, state.turns++]);
     },
+    broadcast({ send }, method, count) {
+      for (let to = 0; to < count; to++) Object(send('account', `listener${to}`))[method]();
+    },
     hear: ({ state }, word) => state.heard.push(word),
     /** Unlike `hear`, it keeps the state small. A message out of order spoils the count of its sender. */
     count({ state: { counts } }, [from, turn]) {
