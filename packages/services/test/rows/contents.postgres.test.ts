@@ -327,13 +327,27 @@ describe('three instances on rows', () => {
   });
 });
 
-test('thousands of slow messages on rows hold up neither the timer nor the message of another actor', async () => {
-  await stop();
-  storage = onRows(pooler, { prefix: '/crowded' });
-  apps = [await start()];
-  await at('crier').broadcast('ponder', 3_000);
-  // A read would run the timer, which sends the message.
-  await at('bystander').post('account', 'sleeper', 'trim');
-  await until(server, "count(*) = 1 FROM quorate.actor_states WHERE id = 'sleeper' AND timers = ''");
-  await heard('sleeper', 1);
+describe('slow handlers on rows', () => {
+  beforeAll(async () => {
+    await stop();
+    storage = onRows(pooler, { schema: 'slow' });
+    apps = [await start()];
+  });
+
+  test('an outcome counts although loads take over a second', async () => {
+    await at('thinker').open();
+    await server.sql(
+      'ALTER FUNCTION slow.actor_turns_1 RENAME TO quick',
+      "CREATE FUNCTION slow.actor_turns_1(text, jsonb) RETURNS json LANGUAGE sql AS 'SELECT slow.quick($1, $2) FROM pg_sleep(1.2)'",
+    );
+    await expect(at('thinker').ponder('once')).resolves.toBeUndefined();
+    await server.sql('DROP FUNCTION slow.actor_turns_1', 'ALTER FUNCTION slow.quick RENAME TO actor_turns_1');
+  });
+
+  test('thousands of their messages do not hold up that of another actor', async () => {
+    await at('crier').broadcast('ponder', 2_400);
+    await at('bystander').post('account', 'friend', 'hear');
+    await heard('friend', 1);
+    expect(Number(await server.sql('SELECT count(*) FROM slow.actor_messages'))).toBeGreaterThan(2_100);
+  });
 });

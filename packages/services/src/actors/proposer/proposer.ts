@@ -100,9 +100,8 @@ export class Proposer implements EffectSource {
     return `cannot serve the actors "${mail.name}" (${failure.line})`;
   }
 
-  /** The actors that are in a slow turn. */
-  get slowActors(): Iterable<string> {
-    return this.#parts.slow.actors;
+  get slowTurns(): Pick<SlowTurns, 'actors' | 'graceMs'> {
+    return this.#parts.slow;
   }
 
   prepare(commands: readonly unknown[], proposing: Proposing): Prepared | Promise<Prepared> {

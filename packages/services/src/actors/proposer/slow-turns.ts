@@ -49,6 +49,8 @@ const knownActorsMax = 4_096;
 const quickRunsToClear = 100;
 
 export class SlowTurns {
+  /** By how much a task may be late through no fault of its own. Its outcome is kept that much longer. */
+  graceMs = 0;
   readonly #byActor = new Map<string, SlowTurn>();
   /** After a slow turn, its rivals go first, so that calls and background work cannot starve each other. */
   readonly #reserved = new Map<string, { readonly isForCall: boolean; readonly untilMs: number }>();
@@ -167,7 +169,7 @@ export class SlowTurns {
   expire(nowMs: number): void {
     for (const [id, { exchange, postponedBy, postponedAtMs }] of this.#byActor) {
       const idleMs = nowMs - Math.max(exchange.endedAtMs ?? nowMs, postponedAtMs);
-      if (idleMs > (postponedBy === undefined ? keptMs : keptMsMax)) this.#byActor.delete(id);
+      if (idleMs - this.graceMs > (postponedBy === undefined ? keptMs : keptMsMax)) this.#byActor.delete(id);
     }
     for (const [id, { untilMs }] of this.#reserved) if (nowMs >= untilMs) this.#reserved.delete(id);
   }

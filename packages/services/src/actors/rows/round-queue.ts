@@ -94,7 +94,7 @@ export class RoundQueue {
       hasFailed = true;
       for (const { request } of calls) request.reject(error);
     }
-    const wakes = this.#wakes.take(this.#size, runner.proposer.slowActors);
+    const wakes = this.#wakes.take(this.#size, runner.proposer.slowTurns.actors);
     try {
       if (wakes.length > 0 || runner.proposer.mayLackDefaults)
         hasAdvanced = (await this.#runWakes(wakes)) || hasAdvanced;
@@ -110,6 +110,8 @@ export class RoundQueue {
       hasFailed || tookMs > round.slowMs ? this.#size / 2 : 2 * this.#size,
     );
     this.#turnMs = within(turnMs, turnMsMax, Math.ceil(Math.max(3 * tookMs, 0.9 * this.#turnMs)));
+    // A postponed task needs up to two steps to come back, and would otherwise run again and again.
+    runner.proposer.slowTurns.graceMs = this.#turnMs - turnMs;
     this.#pauseMs = hasAdvanced ? 0 : within(pauseMsMin, pauseMsMax, this.#pauseMs + 1);
     if (this.#calls.size > 0 || !this.#wakes.isEmpty) this.#steps.within(this.#pauseMs);
   }

@@ -35,7 +35,7 @@ export class WakeQueue {
     if (hasMail) this.#mail.add(id);
   }
 
-  /** @param slow the actors in a slow turn. They come first, because its outcome is kept only for a second. */
+  /** @param slow the actors in a slow turn. They come first, because its outcome soon expires. */
   take(count: number, slow: Iterable<string>): Need[] {
     const ids = new Set([...slow].filter((id) => this.has(id)));
     const sorts = [firstOf(this.#timers, count), firstOf(this.#mail, count)];
