@@ -4,10 +4,16 @@ import type { Command } from 'commander';
 const help = `
 Use it if the app's role may not create tables. Run the output as a role that
 may, and grant the app's role USAGE on the schema, and SELECT, INSERT, UPDATE
-and DELETE on its tables. Running it again changes nothing.
+and DELETE on its tables. A role that runs pg_dump also needs SELECT on its
+sequences. Running the output again changes nothing.
 
 The output includes the tables for storage.postgres.actors: 'rows'. To add them
 to a schema that is in use, run it there, and repeat the grants.
+
+For the role shop:
+  GRANT USAGE ON SCHEMA quorate TO shop;
+  GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA quorate TO shop;
+  GRANT SELECT ON ALL SEQUENCES IN SCHEMA quorate TO shop;
 
 Example:
   quorate schema > quorate.sql`;
