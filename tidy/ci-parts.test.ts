@@ -35,7 +35,7 @@ describe.runIf(process.platform === 'linux')('the parts of CI', () => {
     expect(listed().filter((line) => line.startsWith('nightly'))).toEqual([]);
     expect(listed('nightly').map((line) => /--tags-filter=(\w+)/.exec(line)?.[1])).toEqual([
       'nightly',
-      'long',
+      undefined,
       'nightly',
     ]);
   });

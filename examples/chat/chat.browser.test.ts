@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../run-example.ts';
 const visit = useBrowser();
 const eventually = { timeout: 60_000 };
 
-test('a page that reconnects misses no line and repeats none', async () => {
+test('a page that reconnects misses no line and repeats none', { tags: ['nightly'] }, async () => {
   const directory = temporaryDirectory();
   const port = (await freeAddresses(['web']))['web']?.split(':')[1];
   const first = await serveExample('chat', directory, port);

@@ -94,11 +94,17 @@ function controlOf(candidate: Candidate): Candidate {
 /** CI relies on the text of the violation, which is specific to the bug. The runs without it would double its time. */
 const runsControls = !isInCi;
 
+/** These bugs only spoil a report or delay calls, and their seeds are among the longest. */
+const losesNoData = /^the health ignores|its new address|does not pause|cannot apply soon|thread of the node/;
+
 /** Several bugs share a seed, which has to run only once without them. */
 const passed = new Set<string>();
 
 for (const planted of plantedBugs)
-  test(`a seed fails only if ${planted.bug}`, isSearching ? { timeout: 0 } : {}, async () => {
+  test(`a seed fails only if ${planted.bug}`, {
+    ...(isSearching && { timeout: 0 }),
+    tags: losesNoData.test(planted.bug) ? ['nightly'] : [],
+  }, async () => {
     const candidate = await candidateThatFinds(planted);
     const options = controlOf(candidate);
     const key = JSON.stringify(options);

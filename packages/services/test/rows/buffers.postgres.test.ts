@@ -1,3 +1,4 @@
+// @module-tag long
 /** A session keeps the plans that it has made for tiny tables. They must still read only a few pages of large ones. */
 import { expect, test } from 'vitest';
 import { onRows, patient, Site } from './site.ts';

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { PostgresOptions } from '@quorate/consensus';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Child } from './child.ts';
 import {
   accountModule,
@@ -60,7 +61,7 @@ beforeAll(async () => {
 afterAll(() => shared[Symbol.asyncDispose]());
 
 // The homes run side by side, but the cases of one would take each other's threads.
-describe.concurrent.each(homes)('two instances on the %s', (home) => {
+describe.concurrent.each(oneInCi(homes, 1))('two instances on the %s', (home) => {
   let { a, b, address } = {} as Pair;
   beforeAll(() => {
     ({ a, b, address } = pairs[home]);
@@ -310,7 +311,7 @@ describe.concurrent.each(homes)('two instances on the %s', (home) => {
 });
 
 describe('over time', () => {
-  describe.concurrent.each(homes)('on the %s', { timeout: 240_000 }, (home) => {
+  describe.concurrent.each(oneInCi(homes, 1))('on the %s', { timeout: 240_000 }, (home) => {
     test('an endless handler is interrupted and rejected for its actor, and after three actors suspended for 10 s', async () => {
       const { a, b } = pairs[home];
       const at = (id: string) => a.actors.at(id, patient);

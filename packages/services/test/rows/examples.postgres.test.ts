@@ -1,3 +1,4 @@
+// @module-tag long
 /** The examples run on rows, through pgbouncer, with only `storage` changed and `nodes` removed. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -95,7 +96,7 @@ test('the chat streams the posts of another instance, each once', async () => {
   expect([await one.end('SIGTERM'), await rowsOf('room')]).toEqual([0, 1]);
 });
 
-test('the auction closes by its timer, and mails the winner', { tags: ['long'] }, async () => {
+test('the auction closes by its timer, and mails the winner', async () => {
   const { url, put, end } = await serve('auction/main');
   const stream = await fetch(`${url}/events`);
   const bid = async (amount: number): Promise<number> =>
@@ -108,9 +109,7 @@ test('the auction closes by its timer, and mails the winner', { tags: ['long'] }
   expect([await bid(50), await end('SIGTERM'), await rowsOf('auction')]).toEqual([409, 0, 4]);
 });
 
-test('the agent streams its answer, repeats it for the same key, and can be cancelled', {
-  tags: ['long'],
-}, async () => {
+test('the agent streams its answer, repeats it for the same key, and can be cancelled', async () => {
   const { url, put, end } = await serve('agent/main');
   const ask = (key: string) => put('/ada?question=Why', { 'idempotency-key': key });
   const answer = await (await ask('1')).text();

@@ -1,3 +1,4 @@
+// @module-tag long
 /** No reader, tool or health check scans a table, even with the plans that were made while it was tiny. */
 import { afterAll, expect, test } from 'vitest';
 import { statementsFor } from '../../../../consensus/src/platform/stores/postgres/schema.ts';
