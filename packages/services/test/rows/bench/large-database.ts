@@ -13,7 +13,7 @@ import { onRows, type Site } from '../site.ts';
 import { copyRows, farFutureMs, idOf, writeModels } from './copies.ts';
 
 export const actorsIn10Gb = 8_600_000;
-/** The current build installs it anew in each run. */
+/** The current build reinstalls it in each run. */
 export const smallSchema = 'pristine';
 
 const settings = [

@@ -23,5 +23,5 @@ export const claimMs = 2_000;
 /** No claim or retry of a lane lasts this long. One that seems to was planned before the clocks were set back. */
 export const laneWaitMsMax = 70_000;
 
-/** For how long the parameter `request` has been under way. The bounds limit the effect of a clock that has jumped. */
+/** For how long the parameter `request` has been in flight. The bounds limit the effect of a clock that has jumped. */
 export const delayMs = `least(greatest((extract(epoch FROM clock_timestamp()) * 1000)::bigint - (request->>'askedMs')::bigint, 0), 86400000)`;
