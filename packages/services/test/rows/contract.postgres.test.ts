@@ -445,3 +445,35 @@ async function expectSteadyTime(
   expect(await ahead.ask('call', 'bob', patient, 'time')).toBeLessThan(Date.now() + 3_000);
   expect((await actors.get('ada', patient))?.rung).toEqual([]);
 }
+
+describe('costly cases', { tags: ['long'] }, () => {
+  test.concurrent.each(homes)(
+    'a timer that has failed runs again after a minute, on the %s',
+    async (home) => {
+      const { a, b } = pairs[home];
+      const actor = a.actors.at('retried', patient);
+      const dueMs = await actor.set('picky', 0);
+      await vi.waitFor(
+        () => expect([...a.warnings, ...b.warnings].join()).toContain('"retried" failed'),
+        slowly,
+      );
+      await actor.charge();
+      const rung = async () => (await b.actors.get('retried', patient))?.rung;
+      await vi.waitFor(async () => expect(await rung()).toHaveLength(1), { ...slowly, timeout: 90_000 });
+      expect((await rung())?.[0]).toBeGreaterThanOrEqual(dueMs + 60_000);
+    },
+  );
+
+  test.concurrent.each(homes)(
+    'only the call after 100,000 unfinished ones is rejected, on the %s',
+    async (home) => {
+      await using site = new Site();
+      const { actors } = await site.app(storageOf(home), accountModule);
+      const actor = actors.at('flooded', patient);
+      const accepted = times(100_000, () => actor.charge());
+      await expect(actor.charge()).rejects.toMatchObject({ code: 'ERR_OVERLOADED' });
+      await accepted;
+      expect(await actor.charge()).toBe(100_001);
+    },
+  );
+});
