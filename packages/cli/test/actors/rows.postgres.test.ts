@@ -12,7 +12,7 @@ import order from './order.mjs';
 import till from './till.mjs';
 
 /** Leaves a timer, entries, two stuck messages and an awaited job. */
-async function runApp(postgres: { url: string; actors: 'rows' }) {
+async function runApp(server: RealPostgres, postgres: { url: string; actors: 'rows' }) {
   const stateMachines = {
     till: new URL('./till.mjs', import.meta.url),
     order: new URL('./order.mjs', import.meta.url),
@@ -34,6 +34,8 @@ async function runApp(postgres: { url: string; actors: 'rows' }) {
     const { messages } = await tills.pending('ada', limits);
     expect(messages.filter(({ error }) => error !== null)).toHaveLength(2);
     expect(await jobs.get(job, limits)).toBeDefined();
+    // A later commit records that the job has reached its queue. Until then it counts as unsent.
+    expect(await server.sql("SELECT stage FROM quorate.actor_jobs WHERE id = 'o1'")).toBe('2');
     return { job, numbers: messages.map(({ number }) => number) };
   }, patient);
 }
@@ -41,7 +43,7 @@ async function runApp(postgres: { url: string; actors: 'rows' }) {
 test('they show definitions, actors, entries, messages and jobs, and drop messages', async () => {
   await using server = await RealPostgres.start('fsync=off');
   const postgres = { url: server.url, actors: 'rows' } as const;
-  const { job, numbers } = await runApp(postgres);
+  const { job, numbers } = await runApp(server, postgres);
   await server.sql(
     `INSERT INTO quorate.actor_states SELECT version, tag, revision, kind, migrations, ('p' || n)::bytea, timers, state
       FROM quorate.actor_states, generate_series(1, 1999) n WHERE id = 'o1'`,
