@@ -1,6 +1,6 @@
 /**
  * Compares many and large durable actors with those of another built checkout, on Linux:
- * `node packages/bench/scripts/measure-durable-actors.mjs OTHER_CHECKOUT [actors]`.
+ * `node packages/bench/scripts/measure-durable-actors.mjs OTHER_CHECKOUT [actors]`. With `.`, it measures only this one.
  * Each step runs in a new process. Except for the creation, the figures are medians of three rounds.
  */
 import assert from 'node:assert/strict';
@@ -108,6 +108,7 @@ function compare(checkouts, actors) {
   const root = mkdtempSync(join(tmpdir(), 'quorate-actors-'));
   const newFolder = () => mkdtempSync(join(root, 'run-'));
   const figures = new Map();
+  const builds = checkouts[0] === checkouts[1] ? [1] : [0, 1];
   const run = (build, folder, step, nodes) => {
     console.error(`${step}: ${checkouts[build]}`);
     const given = [
@@ -122,18 +123,18 @@ function compare(checkouts, actors) {
   };
   try {
     const filled = [newFolder(), newFolder()];
-    for (const build of [0, 1]) run(build, filled[build], 'create', 1);
+    for (const build of builds) run(build, filled[build], 'create', 1);
     for (let round = 0; round < 3; round++) {
-      for (const build of [0, 1]) run(build, filled[build], 'idle', 1);
-      for (const build of [0, 1]) run(build, newFolder(), 'warm', 3);
+      for (const build of builds) run(build, filled[build], 'idle', 1);
+      for (const build of builds) run(build, newFolder(), 'warm', 3);
       run(1, newFolder(), 'posts', 3);
     }
   } finally {
     rmSync(root, { recursive: true });
   }
   console.log('| | Other | This | Ratio |\n|---|---|---|---|');
-  for (const [name, builds] of figures) {
-    const [other, own] = builds.map((values) => values.sort((a, b) => a - b)[values.length >> 1]);
+  for (const [name, ofBuilds] of figures) {
+    const [other, own] = ofBuilds.map((values) => values.sort((a, b) => a - b)[values.length >> 1]);
     const cells = [other && Math.round(other), Math.round(own), other && (own / other).toFixed(2)];
     console.log(`| ${name} | ${cells.join(' | ')} |`);
   }
