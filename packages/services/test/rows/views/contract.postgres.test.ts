@@ -72,10 +72,13 @@ describe.concurrent.each(homes)('on the %s', (home) => {
     await using jobs = await Jobs.open(a.cluster, { ...patient, work: [] });
     await using _relay = await openBoards(a.cluster, 'stalled', jobs);
     await eventually(async () => expect(await problems()).toEqual([]));
-    expect(await times(2, (at) => jobs.get(awaited[at]?.id ?? '', patient))).toMatchObject([
-      { state: 'waiting' },
-      { state: 'waiting' },
-    ]);
+    // A job also leaves the health for a while when it gets its number, which is before it reaches its queue.
+    await eventually(async () =>
+      expect(await times(2, (at) => jobs.get(awaited[at]?.id ?? '', patient))).toMatchObject([
+        { state: 'waiting' },
+        { state: 'waiting' },
+      ]),
+    );
     expect((await stalled.pending('ada', patient)).jobs).toEqual(awaited);
   });
 
