@@ -7,8 +7,8 @@ export async function tablesOf(server: RealPostgres, schema: string): Promise<st
 }
 
 /** @returns a function that runs `pg_restore` */
-export async function dumpOf(server: RealPostgres, schema: string) {
-  const file = join(server.folder, `${schema}.dump`);
+export async function dumpOf(server: RealPostgres, schema: string, name = schema) {
+  const file = join(server.folder, `${name}.dump`);
   await server.tool(
     'pg_dump',
     '--format=custom',

@@ -130,7 +130,8 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     await eventually(() => expect(owed(b, brief)).rejects.toThrow('use the URL of the primary'));
     toB.leadTo(primary);
     await primary.sql(
-      'VACUUM FULL quorate.prefixes, quorate.actor_states, quorate.actor_commits, quorate.actor_messages',
+      'VACUUM FREEZE quorate.keys, quorate.commits',
+      'VACUUM FULL quorate.keys, quorate.commits, quorate.prefixes, quorate.actor_states, quorate.actor_commits, quorate.actor_messages',
     );
     await progress();
 
@@ -302,23 +303,27 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
 
     // The records of the log stay, so that only the rows can notice the loss.
     const operator = await site.session(server);
-    const reloaded = tables.filter((table) => table !== 'keys' && table !== 'commits');
-    const forEach = (statement: string, some = reloaded) =>
-      operator.query(some.map((table) => statement.replaceAll('?', table)).join(';'));
+    const markers: Record<string, string> = { keys: "key ^@ '@rows'", commits: "prefix ^@ '@rows'" };
+    const forEach = (statement: string, some = tables) =>
+      operator.query(
+        some.map((table) => `${statement.replaceAll('?', table)} WHERE ${markers[table] ?? true}`).join(';'),
+      );
     for (const overlapsCommit of [false, true]) {
       const next = await site.app(onRows(server));
       expect(await next.actors.at('ada', patient).look()).toMatchObject({ owed: 1 });
       await operator.query('BEGIN ISOLATION LEVEL READ COMMITTED');
-      await forEach('CREATE TEMP TABLE ? ON COMMIT DROP AS TABLE quorate.?');
+      // The copies need the same stamp.
+      await operator.query('SELECT FROM quorate.actor_kinds WHERE kind < 0 FOR UPDATE');
+      await forEach('CREATE TEMP TABLE ? ON COMMIT DROP AS SELECT * FROM quorate.?');
       // A commit that is added after this DELETE survives it, and seems to prove that nothing was lost.
       const early = overlapsCommit ? ['actor_commits'] : [];
       await forEach('DELETE FROM quorate.?', early);
       expect(await charge(next)).toBe(2);
       await forEach(
         'DELETE FROM quorate.?',
-        reloaded.filter((table) => !early.includes(table)),
+        tables.filter((table) => !early.includes(table)),
       );
-      await forEach('INSERT INTO quorate.? TABLE ?');
+      await forEach('INSERT INTO quorate.? SELECT * FROM ?');
       await operator.query('COMMIT');
       await expect(owed(next)).rejects.toMatchObject(diverged);
       await next.cluster.stop();

@@ -28,6 +28,22 @@ BEGIN
   IF NOT FOUND THEN RAISE 'no prefix has the number %', h; END IF;
   PERFORM "quorate".actor_seal_1(h, "quorate".actor_origins_1(h));
 END $$;
+CREATE FUNCTION quorate.actor_accept_empty_1() RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    SET enable_sort TO 'off'
+    SET enable_material TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET lock_timeout TO '2500ms'
+    AS $$
+BEGIN
+  INSERT INTO "quorate".actor_defaults VALUES (0, 0, timestamptz_send(clock_timestamp()), 0, '');
+END $$;
 CREATE FUNCTION quorate.actor_admit_1(caller jsonb) RETURNS void
     LANGUAGE plpgsql
     AS $$
@@ -117,7 +133,7 @@ BEGIN
   markers := "quorate".actor_markers_1(h);
   origins := "quorate".actor_origins_1(h);
   damage := "quorate".actor_damage_1(h);
-  IF damage IS NULL THEN PERFORM "quorate".actor_seal_1(h, origins); END IF;
+  IF damage IS NULL AND (SELECT standing FROM "quorate".prefixes WHERE prefix = '@rows/' || h) <> origins THEN PERFORM "quorate".actor_seal_1(h, origins); END IF;
   -- No server has the era -1, so admit_1 returns its facts.
   RETURN json_build_object('facts', "quorate".admit_1(p, '{"era": -1}', NULL, false), 'pass', "quorate".actor_pass_1(p), 'home', h,
     'markers', markers, 'damage', damage, 'hasSeen', "quorate".actor_has_seen_1(h, seen));
@@ -258,14 +274,19 @@ CREATE FUNCTION quorate.actor_damage_1(h integer) RETURNS text
     SET lock_timeout TO '2500ms'
     AS $$
 DECLARE missing text := "quorate".actor_missing_1(); sealed jsonb := (SELECT standing FROM "quorate".prefixes WHERE prefix = '@rows/' || h); emptied text; replaced text; has_kept boolean;
+  accept text := 'run: SELECT "quorate".actor_accept_1(' || h || ')';
 BEGIN
   IF missing IS NOT NULL THEN RETURN missing; END IF;
   SELECT string_agg(key, ', ') FILTER (WHERE value IS NULL), string_agg(key, ', ') FILTER (WHERE value <> sealed->>key),
     bool_or(value = sealed->>key) INTO emptied, replaced, has_kept FROM jsonb_each_text("quorate".actor_origins_1(h));
   IF h IS NULL THEN emptied := 'actor_kinds'; END IF;
   IF emptied IS NOT NULL THEN RETURN 'the rows of ' || emptied || ' are missing. If the schema is being restored, finish the restore. Otherwise restore all of it from one dump'; END IF;
-  RETURN CASE WHEN has_kept THEN 'the rows of ' || replaced || ' were replaced without those of the other tables. '
-    || 'If the schema is being restored, finish the restore. Otherwise restore all of it from one dump. If they were only copied, as by pg_repack, run: SELECT "quorate".actor_accept_1(' || h || ')' END;
+  IF has_kept AND replaced IS NOT NULL THEN
+    RETURN 'the rows of ' || replaced || ' were replaced without those of the other tables. '
+      || 'If the schema is being restored, finish the restore. Otherwise restore all of it from one dump. If they were only copied, as by pg_repack, ' || accept;
+  END IF;
+  RETURN 'the rows of ' || "quorate".actor_strays_1(h) || ' are from another dump than those of the other tables. '
+    || 'If the schema is being restored, finish the restore. Otherwise restore all of it from one dump. To use them although they may contradict each other, ' || accept;
 END $$;
 CREATE FUNCTION quorate.actor_delete_1(holder regclass, k integer, after jsonb) RETURNS jsonb
     LANGUAGE plpgsql
@@ -434,18 +455,26 @@ BEGIN
   IF "quorate".actor_kind_1(owner, '') IS NOT NULL THEN COMMIT; RETURN; END IF;
   IF "quorate".actor_has_orphans_1(p) THEN RAISE SQLSTATE 'QR001' USING MESSAGE =
     'the schema "quorate" has tables of actors, but lacks the rest of their data. If the schema is being restored, finish the restore. Otherwise restore all of it from one dump, or use another schema'; END IF;
+  IF NOT EXISTS (SELECT FROM "quorate".actor_defaults) THEN RAISE SQLSTATE 'QR001' USING MESSAGE =
+    'the schema "quorate" was emptied, or restored without its data. Finish the restore. '
+    || 'To start without any actors instead, run: SELECT "quorate".actor_accept_empty_1()';
+  END IF;
   h := "quorate".actor_register_1(owner, '');
-  INSERT INTO "quorate".actor_defaults VALUES (h, 0, '', 0, p::bytea);
-  INSERT INTO "quorate".actor_states VALUES (0, 0, 0, h, 0, '', '', '');
-  INSERT INTO "quorate".actor_keys VALUES (NULL, h, '', '', '');
-  INSERT INTO "quorate".actor_wakes VALUES (NULL, h, '');
-  INSERT INTO "quorate".actor_collections VALUES (0, 0, h, NULL, '', '', '');
-  INSERT INTO "quorate".actor_entries VALUES (0, h, '', '');
-  INSERT INTO "quorate".actor_messages VALUES (0, 0, h, NULL, '');
-  INSERT INTO "quorate".actor_lanes VALUES (0, 0, 0, 0, 0, h, repeat('0', 32)::uuid);
-  INSERT INTO "quorate".actor_outboxes VALUES (0, 0, 0, h);
-  INSERT INTO "quorate".actor_jobs VALUES (0, 0, h, 0);
-  INSERT INTO "quorate".actor_commits VALUES (h, '', 0);
+  INSERT INTO "quorate".actor_kinds VALUES ('@rows/' || h, '0', h), ('@rows/' || -h, '0', -h) ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_defaults VALUES (h, 0, '', 0, p::bytea), (-h, 0, '', 0, p::bytea) ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_states VALUES (0, 0, 0, h, 0, '', '', ''), (0, 0, 0, -h, 0, '', '', '') ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_keys VALUES (NULL, h, '', '', ''), (NULL, -h, '', '', '') ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_wakes VALUES (NULL, h, ''), (NULL, -h, '') ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_collections VALUES (0, 0, h, NULL, '', '', ''), (0, 0, -h, NULL, '', '', '') ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_entries VALUES (0, h, '', ''), (0, -h, '', '') ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_lanes VALUES (0, 0, 0, 0, 0, h, repeat('0', 32)::uuid), (0, 0, 0, 0, 0, -h, repeat('0', 32)::uuid) ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_messages VALUES (0, 0, h, NULL, ''), (0, 0, -h, NULL, '') ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_outboxes VALUES (0, 0, 0, h), (0, 0, 0, -h) ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_jobs VALUES (0, 0, h, 0), (0, 0, -h, 0) ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".actor_commits VALUES (h, '', 0), (-h, '', 0) ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".keys VALUES ('@rows/' || h, 0, 0, NULL, ''), ('@rows/' || -h, 0, 0, NULL, '') ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".commits VALUES ('@rows/' || h, 0, '', '[]'), ('@rows/' || -h, 0, '', '[]') ON CONFLICT DO NOTHING;
+  INSERT INTO "quorate".prefixes VALUES ('@rows/' || h, '{}'), ('@rows/' || -h, '{}') ON CONFLICT DO NOTHING;
   PERFORM "quorate".actor_seal_1(h, "quorate".actor_origins_1(h));
   COMMIT;
 END $$;
@@ -595,7 +624,9 @@ BEGIN
     || ' ' || (SELECT xmin::text FROM "quorate".actor_lanes WHERE kind = h LIMIT 1)
     || ' ' || (SELECT xmin::text FROM "quorate".actor_messages WHERE kind = h LIMIT 1)
     || ' ' || (SELECT xmin::text FROM "quorate".actor_outboxes WHERE kind = h LIMIT 1)
-    || ' ' || (SELECT xmin::text FROM "quorate".actor_jobs WHERE kind = h LIMIT 1);
+    || ' ' || (SELECT xmin::text FROM "quorate".actor_jobs WHERE kind = h LIMIT 1)
+    || ' ' || (SELECT xmin::text FROM "quorate".keys WHERE key = '@rows/' || h LIMIT 1)
+    || ' ' || (SELECT xmin::text FROM "quorate".commits WHERE prefix = '@rows/' || h LIMIT 1);
 END $$;
 CREATE FUNCTION quorate.actor_measure_1(owner text, request jsonb) RETURNS json
     LANGUAGE plpgsql STABLE
@@ -690,7 +721,7 @@ BEGIN
   job := coalesce((SELECT number FROM "quorate".actor_jobs WHERE kind = k AND stage = 1 AND number > job ORDER BY number LIMIT 1),
     (SELECT number FROM "quorate".actor_jobs WHERE kind = k AND stage = 0 ORDER BY number LIMIT 1));
   RETURN jsonb_build_object('timerMs', least(wake_due, claim_since), 'message', message, 'job', job,
-    'fromMs', greatest(low, least(wake_due, claim_due, lane_due, t)));
+    'fromMs', greatest(low, least(wake_due, claim_due, lane_due, t - 20000)));
 END $$;
 CREATE FUNCTION quorate.actor_origins_1(h integer) RETURNS jsonb
     LANGUAGE plpgsql STABLE
@@ -725,6 +756,8 @@ BEGIN
     'actor_outboxes', (SELECT concat_ws('/', place, tableoid, xmin) FROM "quorate".actor_outboxes WHERE kind = h LIMIT 1),
     'actor_jobs', (SELECT concat_ws('/', place, tableoid, xmin) FROM "quorate".actor_jobs WHERE kind = h LIMIT 1),
     'actor_commits', (SELECT concat_ws('/', place, tableoid, xmin) FROM "quorate".actor_commits WHERE home = h AND writer = '' LIMIT 1),
+    'keys', (SELECT concat_ws('/', place, tableoid, xmin) FROM "quorate".keys WHERE key = '@rows/' || h LIMIT 1),
+    'commits', (SELECT concat_ws('/', place, tableoid, xmin) FROM "quorate".commits WHERE prefix = '@rows/' || h LIMIT 1),
     'prefixes', (SELECT concat_ws('/', place, tableoid, xmin) FROM "quorate".prefixes WHERE prefix = '@rows/' || h LIMIT 1));
 END $$;
 CREATE FUNCTION quorate.actor_pass_1(p text) RETURNS jsonb
@@ -735,7 +768,7 @@ BEGIN
     'server', to_hex(hashtextextended(standing->>'process', 0)),
     'era', coalesce((standing->'breaks'->-1->>'timeMs')::bigint, 0),
     'idRevision', (SELECT k.revision FROM "quorate".keys k WHERE k.key = p || '/@/id' ORDER BY k.revision DESC LIMIT 1),
-    'files', concat_ws(' ', pg_relation_filenode('"quorate".actor_kinds'), pg_relation_filenode('"quorate".actor_defaults'), pg_relation_filenode('"quorate".actor_states'), pg_relation_filenode('"quorate".actor_keys'), pg_relation_filenode('"quorate".actor_wakes'), pg_relation_filenode('"quorate".actor_collections'), pg_relation_filenode('"quorate".actor_entries'), pg_relation_filenode('"quorate".actor_lanes'), pg_relation_filenode('"quorate".actor_messages'), pg_relation_filenode('"quorate".actor_outboxes'), pg_relation_filenode('"quorate".actor_jobs'), pg_relation_filenode('"quorate".actor_writers'), pg_relation_filenode('"quorate".actor_commits')))
+    'files', concat_ws(' ', pg_relation_filenode('"quorate".actor_kinds'), pg_relation_filenode('"quorate".actor_defaults'), pg_relation_filenode('"quorate".actor_states'), pg_relation_filenode('"quorate".actor_keys'), pg_relation_filenode('"quorate".actor_wakes'), pg_relation_filenode('"quorate".actor_collections'), pg_relation_filenode('"quorate".actor_entries'), pg_relation_filenode('"quorate".actor_lanes'), pg_relation_filenode('"quorate".actor_messages'), pg_relation_filenode('"quorate".actor_outboxes'), pg_relation_filenode('"quorate".actor_jobs'), pg_relation_filenode('"quorate".actor_writers'), pg_relation_filenode('"quorate".actor_commits'), pg_relation_filenode('"quorate".keys'), pg_relation_filenode('"quorate".commits')))
     FROM "quorate".prefixes WHERE prefix = p);
 END $$;
 CREATE FUNCTION quorate.actor_pending_1(k integer, actor bytea, after bigint, wants_messages boolean) RETURNS json
@@ -980,6 +1013,15 @@ BEGIN
     WHERE kind = k AND removed IS NULL;
   RETURN to_json(FOUND);
 END $$;
+CREATE FUNCTION quorate.actor_renew_stamp_1(h integer) RETURNS void
+    LANGUAGE plpgsql
+    SET lock_timeout TO '20ms'
+    AS $$
+BEGIN
+  IF (SELECT abs((extract(epoch FROM clock_timestamp()) * 1000)::bigint - version) < 10000 FROM "quorate".actor_defaults WHERE kind = -h LIMIT 1) THEN RETURN; END IF;
+  IF "quorate".actor_damage_1(h) IS NULL THEN PERFORM "quorate".actor_stamp_1(h); END IF;
+EXCEPTION WHEN lock_not_available OR disk_full THEN NULL;
+END $$;
 CREATE PROCEDURE quorate.actor_restore_1(IN owner text, IN request jsonb, IN bytes bytea, INOUT outcome text)
     LANGUAGE plpgsql
     AS $$
@@ -1046,9 +1088,20 @@ BEGIN
 END $$;
 CREATE FUNCTION quorate.actor_seal_1(h integer, origins jsonb) RETURNS void
     LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog'
+    SET enable_seqscan TO 'off'
+    SET enable_bitmapscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    SET enable_sort TO 'off'
+    SET enable_material TO 'off'
+    SET jit TO 'off'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET lock_timeout TO '2500ms'
     AS $$
 BEGIN
-  IF (SELECT standing FROM "quorate".prefixes WHERE prefix = '@rows/' || h) = origins THEN RETURN; END IF;
+  -- From now on, the tables differ from the dump that they came from.
+  PERFORM "quorate".actor_stamp_1(h);
   -- The seal holds its own origin, which it has only once it is written.
   INSERT INTO "quorate".prefixes VALUES ('@rows/' || h, '{}') ON CONFLICT (prefix) DO UPDATE SET standing = '{}';
   UPDATE "quorate".prefixes SET standing = jsonb_set(origins, '{prefixes}', "quorate".actor_origins_1(h)->'prefixes')
@@ -1086,7 +1139,9 @@ BEGIN
     WHEN 'poll' THEN result := "quorate".actor_poll_1(me, request);
     WHEN 'inspect' THEN result := "quorate".actor_inspect_1(caller->>'cluster', request);
     WHEN 'changes' THEN result := "quorate".actor_changes_1(h, me, request);
-    WHEN 'upkeep' THEN result := "quorate".actor_upkeep_1(caller->>'cluster', request);
+    WHEN 'upkeep' THEN
+      result := "quorate".actor_upkeep_1(caller->>'cluster', request);
+      PERFORM "quorate".actor_renew_stamp_1(h);
     WHEN 'purge' THEN result := to_json("quorate".actor_purge_1(caller->>'cluster', h));
     WHEN 'find' THEN result := (SELECT to_json(k.kind) FROM "quorate".actor_kinds k
       WHERE k.cluster = caller->>'cluster' AND k.name = request->>'name' AND k.is_opened);
@@ -1094,7 +1149,7 @@ BEGIN
   -- This follows the read, which could otherwise show a kind whose rows are partly deleted.
   IF routine <> 'commit' AND request ? 'kind' AND "quorate".actor_is_removed_1((request->>'kind')::int) THEN result := '"removed"'; END IF;
   -- No lock keeps a DELETE out, so this follows the work, and undoes it.
-  IF caller->>'markers' IS DISTINCT FROM "quorate".actor_markers_1(h) THEN RAISE 'a table of the actors was emptied or reloaded'; END IF;
+  IF caller->>'markers' IS DISTINCT FROM "quorate".actor_markers_1(h) THEN RAISE 'a table was emptied or reloaded'; END IF;
   -- The counts come last, so they cover all that was read.
   RETURN json_build_array(result, "quorate".actor_counts_1(h));
 END $$;
@@ -1170,6 +1225,27 @@ BEGIN
     slices := array_append(slices, json_build_array(items, has_more, coalesce(c.size, 0), coalesce(c.number, 0)));
   END LOOP;
   RETURN to_json(slices);
+END $$;
+CREATE FUNCTION quorate.actor_stamp_1(h integer) RETURNS void
+    LANGUAGE plpgsql
+    AS $$
+DECLARE stamp text := (extract(epoch FROM clock_timestamp()) * 1000)::bigint;
+BEGIN
+  UPDATE "quorate".actor_kinds SET name = stamp::text WHERE kind = -h;
+  UPDATE "quorate".actor_defaults SET version = stamp::bigint WHERE kind = -h;
+  UPDATE "quorate".actor_states SET version = stamp::bigint WHERE kind = -h;
+  UPDATE "quorate".actor_keys SET answer = stamp::bytea WHERE kind = -h;
+  UPDATE "quorate".actor_wakes SET since = stamp::bigint WHERE kind = -h;
+  UPDATE "quorate".actor_collections SET size = stamp::bigint WHERE kind = -h;
+  UPDATE "quorate".actor_entries SET value = stamp::bytea WHERE kind = -h;
+  UPDATE "quorate".actor_lanes SET bytes = stamp::bigint WHERE kind = -h;
+  UPDATE "quorate".actor_messages SET made = stamp::bigint WHERE kind = -h;
+  UPDATE "quorate".actor_outboxes SET created = stamp::bigint WHERE kind = -h;
+  UPDATE "quorate".actor_jobs SET made = stamp::bigint WHERE kind = -h;
+  UPDATE "quorate".actor_commits SET agreed = stamp::bigint WHERE home = -h AND writer = '';
+  UPDATE "quorate".keys SET version = stamp::bigint WHERE key = '@rows/' || -h;
+  UPDATE "quorate".commits SET writer = stamp::text WHERE prefix = '@rows/' || -h;
+  UPDATE "quorate".prefixes SET standing = stamp::jsonb WHERE prefix = '@rows/' || -h;
 END $$;
 CREATE FUNCTION quorate.actor_store_1(me text, request jsonb, bytes bytea) RETURNS json
     LANGUAGE plpgsql
@@ -1247,6 +1323,28 @@ BEGIN
     PERFORM "quorate".actor_queue_1(k, me, lost || ARRAY(SELECT jsonb_array_elements_text(request->'held')::bytea), (request->>'turnMs')::int);
   END IF;
   RETURN to_json(ARRAY(SELECT encode(unnest(lost), 'base64')));
+END $$;
+CREATE FUNCTION quorate.actor_strays_1(h integer) RETURNS text
+    LANGUAGE plpgsql STABLE
+    AS $$
+BEGIN
+  RETURN (WITH stamps (part, stamp) AS (VALUES
+    ('actor_kinds', (SELECT name::text FROM "quorate".actor_kinds WHERE kind = -h LIMIT 1)),
+    ('actor_defaults', (SELECT version::text FROM "quorate".actor_defaults WHERE kind = -h LIMIT 1)),
+    ('actor_states', (SELECT version::text FROM "quorate".actor_states WHERE kind = -h LIMIT 1)),
+    ('actor_keys', (SELECT encode(answer, 'escape') FROM "quorate".actor_keys WHERE kind = -h LIMIT 1)),
+    ('actor_wakes', (SELECT since::text FROM "quorate".actor_wakes WHERE kind = -h LIMIT 1)),
+    ('actor_collections', (SELECT size::text FROM "quorate".actor_collections WHERE kind = -h LIMIT 1)),
+    ('actor_entries', (SELECT encode(value, 'escape') FROM "quorate".actor_entries WHERE kind = -h LIMIT 1)),
+    ('actor_lanes', (SELECT bytes::text FROM "quorate".actor_lanes WHERE kind = -h LIMIT 1)),
+    ('actor_messages', (SELECT made::text FROM "quorate".actor_messages WHERE kind = -h LIMIT 1)),
+    ('actor_outboxes', (SELECT created::text FROM "quorate".actor_outboxes WHERE kind = -h LIMIT 1)),
+    ('actor_jobs', (SELECT made::text FROM "quorate".actor_jobs WHERE kind = -h LIMIT 1)),
+    ('actor_commits', (SELECT agreed::text FROM "quorate".actor_commits WHERE home = -h AND writer = '' LIMIT 1)),
+    ('keys', (SELECT version::text FROM "quorate".keys WHERE key = '@rows/' || -h LIMIT 1)),
+    ('commits', (SELECT writer::text FROM "quorate".commits WHERE prefix = '@rows/' || -h LIMIT 1)),
+    ('prefixes', (SELECT standing::text FROM "quorate".prefixes WHERE prefix = '@rows/' || -h LIMIT 1)))
+    SELECT string_agg(part, ', ') FROM stamps WHERE stamp <> (SELECT mode() WITHIN GROUP (ORDER BY stamp) FROM stamps));
 END $$;
 CREATE FUNCTION quorate.actor_sweep_1(k integer, t bigint, low bigint, delay bigint) RETURNS json
     LANGUAGE plpgsql
@@ -1759,57 +1857,75 @@ CREATE TABLE quorate.prefixes (
     standing jsonb NOT NULL
 );
 INSERT INTO quorate.actor_collections VALUES (0, 0, 1, NULL, '\x', '\x', '\x');
+INSERT INTO quorate.actor_collections VALUES (0, 1798921059103, -1, NULL, '\x', '\x', '\x');
 INSERT INTO quorate.actor_collections VALUES (1, 2, 2, '\x616461', '\x6c696e6573', '\x038000000000000000', '\x03bff0000000000000');
-INSERT INTO quorate.actor_commits VALUES (1, '', 0, NULL, NULL, NULL, '2027-01-02 17:20:19.552065+00', NULL, NULL);
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 1, '2f24f0a028421450', 0, '2', '2027-01-02 17:20:19.861852+00', NULL, NULL);
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 2, '2f24f0a028421450', 1798910419888, '[]', '2027-01-02 17:20:19.899771+00', NULL, '\x');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 3, '2f24f0a028421450', 1798910419986, '[]', '2027-01-02 17:20:20.015826+00', NULL, '\xcfc0edbf');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 4, '2f24f0a028421450', 1798910420072, '[]', '2027-01-02 17:20:20.112887+00', NULL, '\x4373a69f');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 5, '2f24f0a028421450', 1798910420141, '[]', '2027-01-02 17:20:20.14952+00', NULL, '\xcfc0edbf');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 6, '2f24f0a028421450', 1798910420187, '[]', '2027-01-02 17:20:20.20115+00', NULL, '\xcfc0edbf');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 7, '2f24f0a028421450', 1798910420226, '[]', '2027-01-02 17:20:20.240726+00', NULL, '\xcfc0edbf');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 8, '2f24f0a028421450', 1798910420263, '[]', '2027-01-02 17:20:20.272483+00', NULL, '\xcfc0edbf');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 9, '2f24f0a028421450', 1798910420263, '1', '2027-01-02 17:20:20.280846+00', NULL, NULL);
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 10, '2f24f0a028421450', 1798910420343, '[]', '2027-01-02 17:20:20.352835+00', NULL, '\xcfc0edbf');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 11, '2f24f0a028421450', 1798910420380, '[]', '2027-01-02 17:20:20.392587+00', NULL, '\xcfc0edbf');
-INSERT INTO quorate.actor_commits VALUES (1, 'Rb6CcBLoA_GZ2u_O', 12, '2f24f0a028421450', 1798910420411, '[]', '2027-01-02 17:20:20.434395+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_commits VALUES (1, '', 0, NULL, NULL, NULL, '2027-01-02 20:17:39.091593+00', NULL, NULL);
+INSERT INTO quorate.actor_commits VALUES (-1, '', 0, NULL, 1798921059103, NULL, '2027-01-02 20:17:39.091593+00', NULL, NULL);
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 1, 'd60ba21b93a60ce', 0, '2', '2027-01-02 20:17:39.246338+00', NULL, NULL);
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 2, 'd60ba21b93a60ce', 1798921059256, '[]', '2027-01-02 20:17:39.261813+00', NULL, '\x');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 3, 'd60ba21b93a60ce', 1798921059298, '[]', '2027-01-02 20:17:39.316304+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 4, 'd60ba21b93a60ce', 1798921059347, '[]', '2027-01-02 20:17:39.363651+00', NULL, '\x4373a69f');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 5, 'd60ba21b93a60ce', 1798921059375, '[]', '2027-01-02 20:17:39.379659+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 6, 'd60ba21b93a60ce', 1798921059390, '[]', '2027-01-02 20:17:39.398663+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 7, 'd60ba21b93a60ce', 1798921059411, '[]', '2027-01-02 20:17:39.417373+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 8, 'd60ba21b93a60ce', 1798921059424, '[]', '2027-01-02 20:17:39.428078+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 9, 'd60ba21b93a60ce', 1798921059424, '1', '2027-01-02 20:17:39.434174+00', NULL, NULL);
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 10, 'd60ba21b93a60ce', 1798921059460, '[]', '2027-01-02 20:17:39.462724+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 11, 'd60ba21b93a60ce', 1798921059471, '[]', '2027-01-02 20:17:39.475778+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_commits VALUES (1, 'plKeuHeQqoqy6Z1l', 12, 'd60ba21b93a60ce', 1798921059483, '[]', '2027-01-02 20:17:39.489644+00', NULL, '\xcfc0edbf');
+INSERT INTO quorate.actor_defaults VALUES (0, 0, '\x0003071ab77cd5c0', 0, '\x', NULL);
 INSERT INTO quorate.actor_defaults VALUES (1, 0, '\x', 0, '\x2f617070', NULL);
+INSERT INTO quorate.actor_defaults VALUES (-1, 0, '\x', 1798921059103, '\x2f617070', NULL);
 INSERT INTO quorate.actor_defaults VALUES (2, 0, '\x5d9a17cb70b9733aadc073a44c21889d33325874c51f9c0c461de3e61a2425eb', 1, '\x6a6f6273', '\x90');
 INSERT INTO quorate.actor_defaults VALUES (2, 0, '\x4fef65587333a1a1a52cb573581360116cd0a0cbab6c14b19afb1f0776d0efb9', 1, '\x6f776564', '\x00');
 INSERT INTO quorate.actor_entries VALUES (0, 1, '\x', '\x');
+INSERT INTO quorate.actor_entries VALUES (0, -1, '\x', '\x31373938393231303539313033');
 INSERT INTO quorate.actor_entries VALUES (1, 2, '\x038000000000000000', '\xa2c3bc');
 INSERT INTO quorate.actor_entries VALUES (1, 2, '\x03bff0000000000000', '\xd7ff01ab3f0000000000');
 INSERT INTO quorate.actor_jobs VALUES (0, 0, 1, 0, NULL, NULL, NULL, NULL);
-INSERT INTO quorate.actor_jobs VALUES (1, 1798910420263, 2, 1, '\x616461', '\x93c00098a764656661756c74a46d61696c000364cd271000ce0036ee80', '\x92a66d61696c6564c0', NULL);
-INSERT INTO quorate.actor_jobs VALUES (2, 1798910420343, 2, 0, '\x616461', '\x93c00098a764656661756c74a46d61696c000364cd271000ce0036ee80', '\x92a66d61696c6564c0', NULL);
+INSERT INTO quorate.actor_jobs VALUES (0, 1798921059103, -1, 0, NULL, NULL, NULL, NULL);
+INSERT INTO quorate.actor_jobs VALUES (1, 1798921059424, 2, 1, '\x616461', '\x93c00098a764656661756c74a46d61696c000364cd271000ce0036ee80', '\x92a66d61696c6564c0', NULL);
+INSERT INTO quorate.actor_jobs VALUES (2, 1798921059460, 2, 0, '\x616461', '\x93c00098a764656661756c74a46d61696c000364cd271000ce0036ee80', '\x92a66d61696c6564c0', NULL);
 INSERT INTO quorate.actor_keys VALUES (NULL, 1, '\x', '\x', '\x');
-INSERT INTO quorate.actor_keys VALUES (4952510421026, 2, '\x616461', '\x7061796d656e74', '\x73165564764a744c7534745539744c5352316e4a6d736d77640131');
-INSERT INTO quorate.actor_kinds VALUES ('Cqk7ZR3ajARwlXrc', '', 1, true, NULL);
-INSERT INTO quorate.actor_kinds VALUES ('Cqk7ZR3ajARwlXrc', 'account', 2, true, NULL);
+INSERT INTO quorate.actor_keys VALUES (NULL, -1, '\x', '\x', '\x31373938393231303539313033');
+INSERT INTO quorate.actor_keys VALUES (4952521060319, 2, '\x616461', '\x7061796d656e74', '\x73165564764a744c7534745539744c5352316e4a6d736d77640131');
+INSERT INTO quorate.actor_kinds VALUES ('yeKWJs1Rwv5EPUFC', '', 1, true, NULL);
+INSERT INTO quorate.actor_kinds VALUES ('@rows/-1', '1798921059103', -1, true, NULL);
+INSERT INTO quorate.actor_kinds VALUES ('yeKWJs1Rwv5EPUFC', 'account', 2, true, NULL);
 INSERT INTO quorate.actor_lanes VALUES (0, 0, 0, 0, 0, 1, '00000000-0000-0000-0000-000000000000', NULL, NULL, NULL);
-INSERT INTO quorate.actor_lanes VALUES (1, 2, 1798910421072, 108, 2, 2, '39a6e9f0-abbc-22a4-3f7e-629103258492', 1798910421072, '\x6a6f75726e616c', NULL);
+INSERT INTO quorate.actor_lanes VALUES (0, 0, 0, 1798921059103, 0, -1, '00000000-0000-0000-0000-000000000000', NULL, NULL, NULL);
+INSERT INTO quorate.actor_lanes VALUES (1, 2, 1798921060347, 108, 2, 2, '39a6e9f0-abbc-22a4-3f7e-629103258492', 1798921060347, '\x6a6f75726e616c', NULL);
 INSERT INTO quorate.actor_messages VALUES (0, 0, 1, NULL, '\x', NULL, NULL, 0, NULL, NULL);
-INSERT INTO quorate.actor_messages VALUES (1, 1798910419986, 2, '39a6e9f0-abbc-22a4-3f7e-629103258492', '\x730361646173076163636f756e7473076a6f75726e616c64013073067265636f7264620291016e006e0064013073076163636f756e74', '\x616461', NULL, 1, 1798910421072, '\x746865206a6f75726e616c2069732073687574');
-INSERT INTO quorate.actor_messages VALUES (2, 1798910420141, 2, '39a6e9f0-abbc-22a4-3f7e-629103258492', '\x730361646173076163636f756e7473076a6f75726e616c64013073067265636f7264620291026e006e0064013073076163636f756e74', '\x616461', NULL, 0, NULL, NULL);
+INSERT INTO quorate.actor_messages VALUES (0, 1798921059103, -1, NULL, '\x', NULL, NULL, 0, NULL, NULL);
+INSERT INTO quorate.actor_messages VALUES (1, 1798921059298, 2, '39a6e9f0-abbc-22a4-3f7e-629103258492', '\x730361646173076163636f756e7473076a6f75726e616c64013073067265636f7264620291016e006e0064013073076163636f756e74', '\x616461', NULL, 1, 1798921060347, '\x746865206a6f75726e616c2069732073687574');
+INSERT INTO quorate.actor_messages VALUES (2, 1798921059375, 2, '39a6e9f0-abbc-22a4-3f7e-629103258492', '\x730361646173076163636f756e7473076a6f75726e616c64013073067265636f7264620291026e006e0064013073076163636f756e74', '\x616461', NULL, 0, NULL, NULL);
 INSERT INTO quorate.actor_outboxes VALUES (0, 0, 0, 1, '', '');
-INSERT INTO quorate.actor_outboxes VALUES (1798910420263, 1, 0, 2, '', '');
+INSERT INTO quorate.actor_outboxes VALUES (1798921059103, 0, 0, -1, '', '');
+INSERT INTO quorate.actor_outboxes VALUES (1798921059424, 1, 0, 2, '', '');
 INSERT INTO quorate.actor_states VALUES (0, 0, 0, 1, 0, '\x', '\x', '\x');
-INSERT INTO quorate.actor_states VALUES (2722739888630405, 79201773250446, 2722739888630401, 2, 0, '\x616461', '\x7303666565640d31373938393130343230333830640d31373938393130343830343131', '\x82a46f77656402a46a6f627390');
+INSERT INTO quorate.actor_states VALUES (1798921059103, 0, 0, -1, 0, '\x', '\x', '\x');
+INSERT INTO quorate.actor_states VALUES (413975924466874, 1863293380019918, 413975924466870, 2, 0, '\x616461', '\x7303666565640d31373938393231303539343731640d31373938393231313139343833', '\x82a46f77656402a46a6f627390');
 INSERT INTO quorate.actor_wakes VALUES (NULL, 1, '\x', NULL, NULL);
-INSERT INTO quorate.actor_wakes VALUES (1798910480411, 2, '\x616461', NULL, 1798910480411);
-INSERT INTO quorate.actor_writers VALUES (1, 'Rb6CcBLoA_GZ2u_O');
-INSERT INTO quorate.commits VALUES ('/app', 2, '2s4rtZqWe8ae', '[["/app/@/id", 1, 83]]', '2027-01-02 17:20:19.59281+00');
-INSERT INTO quorate.commits VALUES ('/app', 3, '2s4rtZqWe8ae', '[["/app/@/0/live/gate", 1, 33]]', '2027-01-02 17:20:19.626695+00');
-INSERT INTO quorate.commits VALUES ('/app', 4, '2s4rtZqWe8ae', '[["/app/@/instances/1HsDeETT3t0DTLq7", 1, 170]]', '2027-01-02 17:20:19.656103+00');
-INSERT INTO quorate.commits VALUES ('/app', 5, '2s4rtZqWe8ae', '[["/app/@/0/live/mark", 1, 37]]', '2027-01-02 17:20:19.697561+00');
-INSERT INTO quorate.commits VALUES ('/app', 6, '2s4rtZqWe8ae', '[["/app/@/instances/1HsDeETT3t0DTLq7", 2, 234]]', '2027-01-02 17:20:19.707942+00');
-INSERT INTO quorate.commits VALUES ('/app', 7, '2s4rtZqWe8ae', '[["/app/@/instances/1HsDeETT3t0DTLq7", 3, 293]]', '2027-01-02 17:20:19.818241+00');
-INSERT INTO quorate.commits VALUES ('/app', 8, '2s4rtZqWe8ae', '[]', '2027-01-02 17:20:20.558579+00');
-INSERT INTO quorate.keys VALUES ('/app/@/id', 2, 1, NULL, '\x7b22666f726d6174223a322c2265746364436c7573746572223a2231222c226964223a2243716b375a5233616a4152776c587263222c22636f756e7446726f6d223a302c227374617465223a226f70656e227d');
+INSERT INTO quorate.actor_wakes VALUES (NULL, -1, '\x', NULL, 1798921059103);
+INSERT INTO quorate.actor_wakes VALUES (1798921119483, 2, '\x616461', NULL, 1798921119483);
+INSERT INTO quorate.actor_writers VALUES (1, 'plKeuHeQqoqy6Z1l');
+INSERT INTO quorate.commits VALUES ('@rows/1', 0, '', '[]', '2027-01-02 20:17:39.091593+00');
+INSERT INTO quorate.commits VALUES ('@rows/-1', 0, '1798921059103', '[]', '2027-01-02 20:17:39.091593+00');
+INSERT INTO quorate.commits VALUES ('/app', 2, 'xLqwharEYH36', '[["/app/@/id", 1, 83]]', '2027-01-02 20:17:39.120054+00');
+INSERT INTO quorate.commits VALUES ('/app', 3, 'xLqwharEYH36', '[["/app/@/0/live/gate", 1, 33]]', '2027-01-02 20:17:39.131936+00');
+INSERT INTO quorate.commits VALUES ('/app', 4, 'xLqwharEYH36', '[["/app/@/instances/XmUJqCqlqyYGGHY8", 1, 169]]', '2027-01-02 20:17:39.142027+00');
+INSERT INTO quorate.commits VALUES ('/app', 5, 'xLqwharEYH36', '[["/app/@/0/live/mark", 1, 37]]', '2027-01-02 20:17:39.166016+00');
+INSERT INTO quorate.commits VALUES ('/app', 6, 'xLqwharEYH36', '[["/app/@/instances/XmUJqCqlqyYGGHY8", 2, 292]]', '2027-01-02 20:17:39.205153+00');
+INSERT INTO quorate.commits VALUES ('/app', 7, 'xLqwharEYH36', '[["/app/@/instances/XmUJqCqlqyYGGHY8", 3, 292]]', '2027-01-02 20:17:39.307675+00');
+INSERT INTO quorate.commits VALUES ('/app', 8, 'xLqwharEYH36', '[]', '2027-01-02 20:17:39.543155+00');
+INSERT INTO quorate.keys VALUES ('@rows/1', 0, 0, NULL, '\x');
+INSERT INTO quorate.keys VALUES ('@rows/-1', 0, 1798921059103, NULL, '\x');
+INSERT INTO quorate.keys VALUES ('/app/@/id', 2, 1, NULL, '\x7b22666f726d6174223a322c2265746364436c7573746572223a2231222c226964223a2279654b574a7331527776354550554643222c22636f756e7446726f6d223a302c227374617465223a226f70656e227d');
 INSERT INTO quorate.keys VALUES ('/app/@/0/live/gate', 3, 1, NULL, '\x7b22666972737456657273696f6e223a302c227374617465223a226f70656e227d');
 INSERT INTO quorate.keys VALUES ('/app/@/0/live/mark', 5, 1, NULL, '\x7b22636f756e74223a302c2268617368223a2237323630643163326431323866303364227d');
-INSERT INTO quorate.prefixes VALUES ('@rows/1', '{"prefixes": "7726261398797135962/5/16400/734", "actor_jobs": "7726261398797135962/5/16501/734", "actor_keys": "7726261398797135962/5/16437/734", "actor_kinds": "7726261398797135962/5/16413/734", "actor_lanes": "7726261398797135962/5/16482/734", "actor_wakes": "7726261398797135962/5/16445/734", "actor_states": "7726261398797135962/5/16430/734", "actor_commits": "7726261398797135962/5/16516/734", "actor_entries": "7726261398797135962/5/16463/734", "actor_defaults": "7726261398797135962/5/16423/734", "actor_messages": "7726261398797135962/5/16471/734", "actor_outboxes": "7726261398797135962/5/16491/734", "actor_collections": "7726261398797135962/5/16454/734"}');
-INSERT INTO quorate.prefixes VALUES ('/app', '{"breaks": [], "process": "1798910417.430551/5/16385/16400", "timeline": "7726261398797135962/00000001/5/16385/16400"}');
+INSERT INTO quorate.prefixes VALUES ('@rows/-1', '1798921059103');
+INSERT INTO quorate.prefixes VALUES ('@rows/1', '{"keys": "7726307109192124919/5/16385/734", "commits": "7726307109192124919/5/16392/734", "prefixes": "7726307109192124919/5/16400/734", "actor_jobs": "7726307109192124919/5/16501/734", "actor_keys": "7726307109192124919/5/16437/734", "actor_kinds": "7726307109192124919/5/16413/734", "actor_lanes": "7726307109192124919/5/16482/734", "actor_wakes": "7726307109192124919/5/16445/734", "actor_states": "7726307109192124919/5/16430/734", "actor_commits": "7726307109192124919/5/16516/734", "actor_entries": "7726307109192124919/5/16463/734", "actor_defaults": "7726307109192124919/5/16423/734", "actor_messages": "7726307109192124919/5/16471/734", "actor_outboxes": "7726307109192124919/5/16491/734", "actor_collections": "7726307109192124919/5/16454/734"}');
+INSERT INTO quorate.prefixes VALUES ('/app', '{"breaks": [], "process": "1798921058.453583/5/16385/16400", "timeline": "7726307109192124919/00000001/5/16385/16400"}');
 SELECT pg_catalog.setval('quorate.actor_collections_number_seq', 1, true);
 SELECT pg_catalog.setval('quorate.actor_jobs_number_seq', 2, true);
 SELECT pg_catalog.setval('quorate.actor_messages_number_seq', 2, true);

@@ -77,7 +77,7 @@ describe.concurrent('actors in rows', () => {
     expect(
       await own.sql(
         'SELECT count(*) FROM quorate.actor_writers',
-        'SELECT count(*) < 75 FROM quorate.actor_commits',
+        'SELECT count(*) < 75 FROM quorate.actor_commits WHERE home > 0',
       ),
     ).toBe('1\nt');
     address.leadTo(own);

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { Cluster } from '@quorate/consensus';
 import { statementsFor } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -20,6 +21,7 @@ import {
   patient,
   type RealPostgres,
   Site,
+  until,
 } from './site.ts';
 
 const shared = new Site();
@@ -31,6 +33,13 @@ afterAll(() => shared[Symbol.asyncDispose]());
 
 const charge = ({ actors }: App) => actors.at('ada', patient).charge();
 const foreign = (text: string) => ({ code: 'ERR_FOREIGN_DATA', message: expect.stringContaining(text) });
+
+const cureIn = (refusal: string): string => /(?<=run: ).*?\)/.exec(refusal)?.[0] ?? '';
+
+/** The lists of writers and turns fill themselves. */
+async function markedTablesOf(schema: string): Promise<string[]> {
+  return (await tablesOf(server, schema)).filter((table) => !/writers|turns/.test(table));
+}
 
 /** No read may succeed while the instance finds out the cause. */
 async function refusalOf({ actors }: App, text: string): Promise<string> {
@@ -61,7 +70,7 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     await restore('--data-only', '--table=actor_states');
     const refusal = await refusalOf(app, 'the rows of actor_states were replaced');
     await expect(app.actors.at('ada', { timeoutMs: 150 }).charge()).rejects.toThrow('from one dump');
-    await server.sql(/(?<=run: ).*?\)/.exec(refusal)?.[0] ?? '');
+    await server.sql(cureIn(refusal));
     expect([await charge(app), await breaksIn(server, schema)]).toEqual([2, 0]);
 
     // The dump is older than the seal, and the next instance has seen nothing that it could miss.
@@ -79,14 +88,84 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     );
     expect(await server.sql('SELECT alone.actor_damage_1(1)')).toBe('');
 
-    // That check has sealed the tables again. The lists of writers and turns fill themselves.
-    for (const table of [...tables.filter((one) => !/writers|turns/.test(one)), 'prefixes'])
+    // That check has sealed the tables again.
+    for (const table of await markedTablesOf(schema))
       expect(
         await server.sql(
           `BEGIN; CREATE TEMP TABLE saved AS TABLE alone.${table}; DELETE FROM alone.${table}; SELECT alone.actor_damage_1(1)`,
           `INSERT INTO alone.${table} TABLE saved; SELECT alone.actor_damage_1(1); ROLLBACK`,
         ),
       ).toMatch(new RegExp(`^the rows of ${table} are missing.*\nthe rows of ${table} were replaced`));
+  });
+
+  test('an older log, and tables from different dumps, are refused', async () => {
+    await using site = new Site();
+    const schema = 'mixed';
+    const sql = (...texts: string[]) => server.sql('SET search_path = mixed', ...texts);
+    const damage = 'SELECT actor_damage_1(1)';
+    const app = await site.app(onRows(server, { schema }));
+    await charge(app);
+    const older = await dumpOf(server, schema, 'older');
+    await charge(app);
+    // An instance renews a stamp that is old. This makes it so without the wait.
+    await sql(
+      `DO $do$ BEGIN EXECUTE replace(pg_get_functiondef('actor_renew_stamp_1'::regproc), '< 10000', '< 0'); END $do$`,
+    );
+    const stamp = 'version FROM mixed.actor_states WHERE kind = -1';
+    await until(server, `${await sql(`SELECT ${stamp}`)} <> ${stamp}`);
+    const newer = await dumpOf(server, schema, 'newer');
+
+    // The records stay, so the log notices nothing, and the connection of the rows stays open.
+    await sql("UPDATE keys SET value = value WHERE key = '@rows/1'");
+    await refusalOf(app, 'the rows of keys were replaced');
+    await app.cluster.stop();
+    await sql('TRUNCATE keys, commits');
+    await older('--data-only', '--table=keys', '--table=commits');
+    expect(await sql(damage)).toMatch(/^the rows of keys, commits were replaced.*from one dump/);
+
+    await newer('--clean');
+    expect(await sql(damage)).toBe('');
+    const tables = await markedTablesOf(schema);
+    const withOlderStamp = (
+      table: string,
+    ) => `BEGIN; CREATE TEMP TABLE saved AS TABLE ${table}; DO 'BEGIN PERFORM actor_stamp_1(1); END';
+      DELETE FROM ${table}; INSERT INTO ${table} TABLE saved; ${damage}; ROLLBACK`;
+    expect((await sql(...tables.map(withOlderStamp))).match(/\w+(?= are from another dump)/g)).toEqual(
+      tables,
+    );
+    await sql('TRUNCATE actor_states');
+    await older('--data-only', '--table=actor_states');
+    const refusal = await Cluster.backup(join(server.folder, 'mixed'), {
+      postgres: onRows(server, { schema }),
+    }).then(String, messageOf);
+    expect(refusal).toContain('the rows of actor_states are from another dump');
+    expect(await sql(cureIn(refusal), damage)).toBe('');
+
+    // This brings back a seal that knows none of the present tables, as a whole restore does.
+    await sql('TRUNCATE keys, commits, prefixes');
+    await newer('--data-only', '--table=keys', '--table=commits', '--table=prefixes');
+    expect(await sql(damage)).toContain('the rows of keys, commits, prefixes are from another dump');
+  });
+
+  test('a schema without its data is refused until an operator accepts it, and a new one takes the data of a dump', async () => {
+    await using site = new Site();
+    const schema = 'bare';
+    await installForRole(server, schema);
+    await (await dumpOf(server, schema))('--clean', '--schema-only');
+    const refusal = await site.start(onRows(server, { schema })).catch((error: unknown) => error);
+    expect(refusal).toMatchObject(foreign('restored without its data. Finish the restore'));
+    const tables = await tablesOf(server, schema);
+    expect(await server.sql(...tables.map((table) => `TABLE bare.${table}`))).toBe('');
+    await server.sql('SET ROLE shop', cureIn(messageOf(refusal)));
+    const app = await site.app(onRows(server, { schema }));
+    expect(await charge(app)).toBe(1);
+    await app.cluster.stop();
+
+    const restore = await dumpOf(server, schema);
+    await server.sql('DROP SCHEMA bare CASCADE');
+    await installForRole(server, schema);
+    await restore('--data-only');
+    expect(await server.sql('SELECT bare.actor_damage_1(1)')).toBe('');
   });
 
   test('nothing is served while a table, an index or rows are missing, and a reset schema can start again', async () => {
@@ -173,7 +252,10 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
       await expect(site.start(postgres)).rejects.toMatchObject(foreign('restore all of it from one dump'));
     }
     expect(
-      await server.sql('SELECT count(*) FROM wrong.keys', 'SELECT count(*) FROM wrong.actor_states'),
+      await server.sql(
+        'SELECT count(*) FROM wrong.keys',
+        'SELECT count(*) FROM wrong.actor_states WHERE kind > 0',
+      ),
     ).toBe('0\n2');
   });
 

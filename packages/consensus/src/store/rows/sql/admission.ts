@@ -1,8 +1,14 @@
 /** The routines that decide whether a server may serve an instance. `witness.ts` has the types of their JSON. */
 import { s, settings } from './dialect.ts';
+import { markings } from './markers.ts';
+import { seal } from './seals.ts';
 import { durableTables, kindTables } from './tables.ts';
 
-const markerOf = (table: string) => `(SELECT xmin::text FROM ${table} WHERE kind = h LIMIT 1)`;
+const logTables = [`${s}.keys`, `${s}.commits`];
+const files = [...durableTables, ...logTables].map((table) => `pg_relation_filenode('${table}')`);
+const markers = markings
+  .filter(({ table }) => [...kindTables, ...logTables].includes(table))
+  .map(({ table, where }) => `(SELECT xmin::text FROM ${table} WHERE ${where('h')} LIMIT 1)`);
 
 export const admission = `
 -- It changes with the server's process, with a break, when the prefix is closed or replaced, and when a table is.
@@ -12,7 +18,7 @@ BEGIN
     'server', to_hex(hashtextextended(standing->>'process', 0)),
     'era', coalesce((standing->'breaks'->-1->>'timeMs')::bigint, 0),
     'idRevision', (SELECT k.revision FROM ${s}.keys k WHERE k.key = p || '/@/id' ORDER BY k.revision DESC LIMIT 1),
-    'files', concat_ws(' ', ${durableTables.map((table) => `pg_relation_filenode('${table}')`).join(', ')}))
+    'files', concat_ws(' ', ${files.join(', ')}))
     FROM ${s}.prefixes WHERE prefix = p);
 END $$;
 
@@ -28,7 +34,7 @@ END $$;
 -- commits may not show it, because those that were added after its DELETE survive.
 CREATE FUNCTION ${s}.actor_markers_1(h int) RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
-  RETURN ${kindTables.map(markerOf).join(`\n    || ' ' || `)};
+  RETURN ${markers.join(`\n    || ' ' || `)};
 END $$;
 
 CREATE FUNCTION ${s}.actor_check_1(p text, owner text, seen jsonb) RETURNS json LANGUAGE plpgsql ${settings} AS $$
@@ -41,7 +47,7 @@ BEGIN
   markers := ${s}.actor_markers_1(h);
   origins := ${s}.actor_origins_1(h);
   damage := ${s}.actor_damage_1(h);
-  IF damage IS NULL THEN PERFORM ${s}.actor_seal_1(h, origins); END IF;
+  IF damage IS NULL AND ${seal} <> origins THEN PERFORM ${s}.actor_seal_1(h, origins); END IF;
   -- No server has the era -1, so admit_1 returns its facts.
   RETURN json_build_object('facts', ${s}.admit_1(p, '{"era": -1}', NULL, false), 'pass', ${s}.actor_pass_1(p), 'home', h,
     'markers', markers, 'damage', damage, 'hasSeen', ${s}.actor_has_seen_1(h, seen));

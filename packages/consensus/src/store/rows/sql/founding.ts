@@ -1,5 +1,6 @@
 /** The routines that give a new prefix its place in the tables. */
 import { s, settings } from './dialect.ts';
+import { markings } from './markers.ts';
 import { restoreAdvice } from './seals.ts';
 import { kindTables } from './tables.ts';
 
@@ -8,7 +9,19 @@ export const orphansState = 'QR001';
 export const refuseOrphans = `RAISE SQLSTATE '${orphansState}' USING MESSAGE =
     'the schema ${s} has tables of actors, but lacks the rest of their data. ${restoreAdvice}, or use another schema';`;
 
+/** The home is its own marker in `actor_kinds`, and the log's tables may have those of actors that were deleted. */
+const marks = markings.map(
+  ({ table, row }) => `INSERT INTO ${table} VALUES (${row('h')}), (${row('-h')}) ON CONFLICT DO NOTHING;`,
+);
+
 export const founding = `
+-- For the installation, and for operators. Its row tells a new schema from one that was restored without its data.
+-- The key differs each time, so that the data of a dump can be loaded into a schema that was just installed.
+CREATE FUNCTION ${s}.actor_accept_empty_1() RETURNS void LANGUAGE plpgsql ${settings} AS $$
+BEGIN
+  INSERT INTO ${s}.actor_defaults VALUES (0, 0, timestamptz_send(clock_timestamp()), 0, '');
+END $$;
+
 -- Whether a new prefix would hide or adopt actors that were restored without their log, or without their names.
 CREATE FUNCTION ${s}.actor_has_orphans_1(p text) RETURNS boolean LANGUAGE plpgsql STABLE ${settings} AS $$
 BEGIN
@@ -33,18 +46,12 @@ BEGIN
   -- The commit of the prefix follows this one in the WAL, so a repetition need not wait for the standby.
   IF ${s}.actor_kind_1(owner, '') IS NOT NULL THEN COMMIT; RETURN; END IF;
   IF ${s}.actor_has_orphans_1(p) THEN ${refuseOrphans} END IF;
+  IF NOT EXISTS (SELECT FROM ${s}.actor_defaults) THEN RAISE SQLSTATE '${orphansState}' USING MESSAGE =
+    'the schema ${s} was emptied, or restored without its data. Finish the restore. '
+    || 'To start without any actors instead, run: SELECT ${s}.actor_accept_empty_1()';
+  END IF;
   h := ${s}.actor_register_1(owner, '');
-  INSERT INTO ${s}.actor_defaults VALUES (h, 0, '', 0, p::bytea);
-  INSERT INTO ${s}.actor_states VALUES (0, 0, 0, h, 0, '', '', '');
-  INSERT INTO ${s}.actor_keys VALUES (NULL, h, '', '', '');
-  INSERT INTO ${s}.actor_wakes VALUES (NULL, h, '');
-  INSERT INTO ${s}.actor_collections VALUES (0, 0, h, NULL, '', '', '');
-  INSERT INTO ${s}.actor_entries VALUES (0, h, '', '');
-  INSERT INTO ${s}.actor_messages VALUES (0, 0, h, NULL, '');
-  INSERT INTO ${s}.actor_lanes VALUES (0, 0, 0, 0, 0, h, repeat('0', 32)::uuid);
-  INSERT INTO ${s}.actor_outboxes VALUES (0, 0, 0, h);
-  INSERT INTO ${s}.actor_jobs VALUES (0, 0, h, 0);
-  INSERT INTO ${s}.actor_commits VALUES (h, '', 0);
+  ${marks.join('\n  ')}
   PERFORM ${s}.actor_seal_1(h, ${s}.actor_origins_1(h));
   COMMIT;
 END $$;`;

@@ -3,23 +3,20 @@
  *
  * A marker row is never updated, so it keeps the id of the transaction that wrote it, also through VACUUM FULL and on a
  * standby. A restore gives it another. The *seal* records these origins, and either all of them have changed or none.
- * It is a row of the log's `prefixes`, so that restoring all tables of the actors does not replace it too.
+ * It is a row of the log's `prefixes`, so that restoring all tables of the actors does not replace it too. If all
+ * have changed, the stamps decide.
  */
 import { s, settings } from './dialect.ts';
-import { durableTables, kindTables, tables } from './tables.ts';
+import { markerName, markings } from './markers.ts';
+import { durableTables, tables } from './tables.ts';
 
-/** No prefix has an @. */
-const sealName = `'@rows/' || h`;
-const seal = `(SELECT standing FROM ${s}.prefixes WHERE prefix = ${sealName})`;
+const sealName = markerName('h');
+export const seal = `(SELECT standing FROM ${s}.prefixes WHERE prefix = ${sealName})`;
 const nameOf = (table: string): string => table.slice(s.length + 1);
 
-const origins = [
-  ...[`${s}.actor_kinds`, ...kindTables].map((table) => [table, 'kind = h'] as const),
-  [`${s}.actor_commits`, `home = h AND writer = ''`] as const,
-  [`${s}.prefixes`, `prefix = ${sealName}`] as const,
-].map(
-  ([table, marker]) =>
-    `'${nameOf(table)}', (SELECT concat_ws('/', place, tableoid, xmin) FROM ${table} WHERE ${marker} LIMIT 1)`,
+const origins = markings.map(
+  ({ name, table, where }) =>
+    `'${name}', (SELECT concat_ws('/', place, tableoid, xmin) FROM ${table} WHERE ${where('h')} LIMIT 1)`,
 );
 
 const tableNames = [...durableTables.map(nameOf), 'actor_turns'];
@@ -57,19 +54,25 @@ END $$;
 -- Why the tables must not be served or backed up, or null.
 CREATE FUNCTION ${s}.actor_damage_1(h int) RETURNS text LANGUAGE plpgsql STABLE ${settings} AS $$
 DECLARE missing text := ${s}.actor_missing_1(); sealed jsonb := ${seal}; emptied text; replaced text; has_kept boolean;
+  accept text := 'run: SELECT ${s}.actor_accept_1(' || h || ')';
 BEGIN
   IF missing IS NOT NULL THEN RETURN missing; END IF;
   SELECT string_agg(key, ', ') FILTER (WHERE value IS NULL), string_agg(key, ', ') FILTER (WHERE value <> sealed->>key),
     bool_or(value = sealed->>key) INTO emptied, replaced, has_kept FROM jsonb_each_text(${s}.actor_origins_1(h));
   IF h IS NULL THEN emptied := 'actor_kinds'; END IF;
   IF emptied IS NOT NULL THEN RETURN 'the rows of ' || emptied || ' are missing. ${restoreAdvice}'; END IF;
-  RETURN CASE WHEN has_kept THEN 'the rows of ' || replaced || ' were replaced without those of the other tables. '
-    || '${restoreAdvice}. If they were only copied, as by pg_repack, run: SELECT ${s}.actor_accept_1(' || h || ')' END;
+  IF has_kept AND replaced IS NOT NULL THEN
+    RETURN 'the rows of ' || replaced || ' were replaced without those of the other tables. '
+      || '${restoreAdvice}. If they were only copied, as by pg_repack, ' || accept;
+  END IF;
+  RETURN 'the rows of ' || ${s}.actor_strays_1(h) || ' are from another dump than those of the other tables. '
+    || '${restoreAdvice}. To use them although they may contradict each other, ' || accept;
 END $$;
 
-CREATE FUNCTION ${s}.actor_seal_1(h int, origins jsonb) RETURNS void LANGUAGE plpgsql AS $$
+CREATE FUNCTION ${s}.actor_seal_1(h int, origins jsonb) RETURNS void LANGUAGE plpgsql ${settings} AS $$
 BEGIN
-  IF ${seal} = origins THEN RETURN; END IF;
+  -- From now on, the tables differ from the dump that they came from.
+  PERFORM ${s}.actor_stamp_1(h);
   -- The seal holds its own origin, which it has only once it is written.
   INSERT INTO ${s}.prefixes VALUES (${sealName}, '{}') ON CONFLICT (prefix) DO UPDATE SET standing = '{}';
   UPDATE ${s}.prefixes SET standing = jsonb_set(origins, '{prefixes}', ${s}.actor_origins_1(h)->'prefixes')

@@ -16,6 +16,7 @@ import { polls } from './polls.ts';
 import { reads } from './reads.ts';
 import { restores } from './restores.ts';
 import { seals } from './seals.ts';
+import { stamps } from './stamps.ts';
 import { tables } from './tables.ts';
 import { turns } from './turns.ts';
 import { upkeep } from './upkeep.ts';
@@ -58,7 +59,9 @@ BEGIN
     WHEN 'poll' THEN result := ${s}.actor_poll_1(me, request);
     WHEN 'inspect' THEN result := ${s}.actor_inspect_1(caller->>'cluster', request);
     WHEN 'changes' THEN result := ${s}.actor_changes_1(h, me, request);
-    WHEN 'upkeep' THEN result := ${s}.actor_upkeep_1(caller->>'cluster', request);
+    WHEN 'upkeep' THEN
+      result := ${s}.actor_upkeep_1(caller->>'cluster', request);
+      PERFORM ${s}.actor_renew_stamp_1(h);
     WHEN 'purge' THEN result := to_json(${s}.actor_purge_1(caller->>'cluster', h));
     WHEN 'find' THEN result := (SELECT to_json(k.kind) FROM ${s}.actor_kinds k
       WHERE k.cluster = caller->>'cluster' AND k.name = request->>'name' AND k.is_opened);
@@ -66,7 +69,7 @@ BEGIN
   -- This follows the read, which could otherwise show a kind whose rows are partly deleted.
   IF routine <> 'commit' AND request ? 'kind' AND ${s}.actor_is_removed_1((request->>'kind')::int) THEN result := '"removed"'; END IF;
   -- No lock keeps a DELETE out, so this follows the work, and undoes it.
-  IF caller->>'markers' IS DISTINCT FROM ${s}.actor_markers_1(h) THEN RAISE 'a table of the actors was emptied or reloaded'; END IF;
+  IF caller->>'markers' IS DISTINCT FROM ${s}.actor_markers_1(h) THEN RAISE 'a table was emptied or reloaded'; END IF;
   -- The counts come last, so they cover all that was read.
   RETURN json_build_array(result, ${s}.actor_counts_1(h));
 END $$;
@@ -89,9 +92,10 @@ DO $install$ BEGIN
 PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${schemaName}'));
 IF EXISTS (SELECT FROM pg_proc WHERE proname = 'actor_exchange_1' AND pronamespace = '${s}'::regnamespace) THEN RETURN; END IF;
 IF to_regclass('${s}.actor_states') IS NOT NULL THEN ${refuseOrphans} END IF;
-${[tables, kinds, seals, founding, admission, turns, reads, collections, mail, jobs, backlogs, writes, commits, polls, catalog, inspection, changes, upkeep, exchange].join('\n')}
+${[tables, kinds, stamps, seals, founding, admission, turns, reads, collections, mail, jobs, backlogs, writes, commits, polls, catalog, inspection, changes, upkeep, exchange].join('\n')}
 ${backups}
 ${restores}
+PERFORM ${s}.actor_accept_empty_1();
 END $install$;
 COMMIT;`;
 
