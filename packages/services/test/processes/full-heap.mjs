@@ -68,7 +68,9 @@ if (step === 'fill') {
   process.send({ error, status, hasDeleted, hasLocked });
 } else {
   const { value: count } = await kv.get('count', patient);
-  for (let from = 0; from < count / 2; from += atOnce) await each(from, remove);
+  // The heap for files is so small that half of them would leave it within a megabyte of the warning.
+  const share = kind === 'files' ? 3 / 4 : 1 / 2;
+  for (let from = 0; from < count * share; from += atOnce) await each(from, remove);
   while ((await cluster.health(patient)).status !== 'ok' || (await errorOf(add(0)))) await sleep(100);
   process.send({ count });
 }
