@@ -35,6 +35,10 @@ const changes = {
   remove: ['Remove a finished job.', 'is removed', 'finished'],
 } as const;
 
+/** The allowed states alone would suggest cancelling the job in order to retry it. */
+const delayedAdvice =
+  'It runs by itself when it is due. If you cancel it, an actor that awaits its reply gets an error, and no second reply after a retry';
+
 const pastTenses = { retry: 'Retried', cancel: 'Cancelled', remove: 'Removed' };
 const progressEveryMs = 2_000;
 
@@ -142,7 +146,8 @@ export async function changeJob(
   const [, done, allowed] = changes[name];
   if (await jobs[name](id, limits)) return `Job ${id} ${done}.`;
   const { state } = await existing(jobs, id, limits);
-  throw new CodedError('ERR_CONFLICT', `job ${id} is ${state}; allowed: a job that is ${allowed}`);
+  const advice = name === 'retry' && state === 'delayed' ? `. ${delayedAdvice}` : '';
+  throw new CodedError('ERR_CONFLICT', `job ${id} is ${state}; allowed: a job that is ${allowed}${advice}`);
 }
 
 function withJobs<Result>(
