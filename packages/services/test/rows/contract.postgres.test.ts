@@ -453,8 +453,10 @@ describe('costly cases', { tags: ['long'] }, () => {
       const { a, b } = pairs[home];
       const actor = a.actors.at('retried', patient);
       const dueMs = await actor.set('picky', 0);
+      // A warning would not show the failure, because an earlier case has caused the same one.
+      const timers = async () => (await a.actors.pending('retried', patient)).timers;
       await vi.waitFor(
-        () => expect([...a.warnings, ...b.warnings].join()).toContain('"retried" failed'),
+        async () => expect(await timers()).toMatchObject([{ retryAtMs: expect.any(Number) }]),
         slowly,
       );
       await actor.charge();
