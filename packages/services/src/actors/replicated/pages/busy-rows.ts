@@ -94,6 +94,7 @@ export class BusyRows<Row> {
   delete(id: string): void {
     if (this.#mayHaveCopies) this.#eraseCopies();
     this.#tree.delete(placeOf(id));
+    this.#changedOnce.delete(id);
     this.#empty(this.#counts.half, id, this.#young.get(id));
     this.#emptyOldSlot(id);
   }
