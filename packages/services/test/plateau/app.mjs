@@ -100,6 +100,12 @@ const calls = {
       received: await readAccounts(payees),
     };
   },
+  async takeOut(orders, rounds) {
+    const values = await Promise.all(orders.map((id) => kv.get(`orders/${id}`, patient)));
+    const jobs = await load.completedJobs(rounds);
+    await Promise.all([...orders.map((id) => kv.delete(`orders/${id}`, patient)), load.removeJobs(jobs)]);
+    return { keys: values.filter((value) => value !== undefined), jobs };
+  },
   async starve(durationMs) {
     const free = useUpDescriptors();
     await sleep(durationMs);

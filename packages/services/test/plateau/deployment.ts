@@ -21,6 +21,8 @@ interface Calls {
   trespass(): undefined;
   /** @param rounds those whose named job is looked up */
   read(rounds: readonly number[]): Found;
+  /** Removes the keys of these orders and the named jobs of these rounds. @returns those that were there */
+  takeOut(orders: readonly number[], rounds: readonly number[]): Pick<Found, 'keys' | 'jobs'>;
   starve(durationMs: number): undefined;
   backUp(folder: string): undefined;
   leader(): string | undefined;

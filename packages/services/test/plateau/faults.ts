@@ -62,14 +62,18 @@ async function soak(run: Run, site: Site, deployment: Deployment): Promise<boole
   traffic.losesPayment = run.losesWrite;
   const isLevel = await run.observe({
     round: () => traffic.round(),
-    measure: async () => ({ ...(await measure(deployment)), ...(await site.measure?.()) }),
+    async measure() {
+      await traffic.takeOut();
+      return { ...(await measure(deployment)), ...(await site.measure?.()) };
+    },
     dataDirectory: site.dataDirectory,
   });
 
   let isIntact = true;
-  const audit = async (name: string, counts = ledger.counts): Promise<void> => {
-    const problems = await traffic.audit(deployment.app(name), counts);
-    report(`Audit of ${counts.acknowledged} acknowledged writes on ${name}: ${problems.join('; ') || 'ok'}.`);
+  const audit = async (name: string, restored?: typeof inBackup): Promise<void> => {
+    const problems = await traffic.audit(deployment.app(name), restored);
+    const { acknowledged } = restored ?? ledger.counts;
+    report(`Audit of ${acknowledged} acknowledged writes on ${name}: ${problems.join('; ') || 'ok'}.`);
     isIntact &&= problems.length === 0;
   };
   await deployment.untilHealthy();

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Failure } from '../../../cli/test/network/app-calls.ts';
 import { type App, ask, type Deployment, servers } from './deployment.ts';
-import { kinds, Ledger } from './ledger.ts';
+import { kinds, Ledger, type Write } from './ledger.ts';
 
 const burstSize = 100;
 const roundsPerBurst = 25;
@@ -18,6 +18,10 @@ export class Traffic {
   /** Whether the next payment is acknowledged without being made. */
   losesPayment = false;
   readonly #deployment: Deployment;
+  /** What `takeOut` has found and removed. */
+  readonly #takenOut = { keys: [] as number[], jobs: [] as number[] };
+  /** The acknowledged writes before this index have been taken out, or have met a fault and stay until the end. */
+  #takeOutFrom = 0;
   #allowedCodes: readonly string[] = [];
   #rounds = 0;
   #orders = 0;
@@ -59,17 +63,38 @@ export class Traffic {
         .finally(() => (isOver = true)),
     ]);
     this.#allowedCodes = [];
+    this.#takeOutFrom = this.ledger.counts.acknowledged;
   }
 
-  /** Returns what is wrong with the data that a process reads. Messages that are on their way get a minute. */
-  async audit(app: App, counts = this.ledger.counts): Promise<string[]> {
+  /**
+   * Keys and jobs are in the heap of each node, so a growing number of them would look like a leak. This reads those
+   * that were written since the faults, notes them for the audit, and removes them.
+   */
+  async takeOut(): Promise<void> {
+    const writes = this.ledger.acknowledged.slice(this.#takeOutFrom);
+    this.#takeOutFrom += writes.length;
+    const idsOf = (wanted: Write['kind']) => writes.filter(({ kind }) => kind === wanted).map(({ id }) => id);
+    const app = await this.#deployment.pick(this.#takeOutFrom, servers);
+    const { keys, jobs } = await ask(app, 'takeOut', idsOf('key'), idsOf('job'));
+    this.#takenOut.keys.push(...keys);
+    this.#takenOut.jobs.push(...jobs);
+  }
+
+  /**
+   * Returns what is wrong with the data that a process reads. Messages that are on their way get a minute.
+   * @param inBackup the counts of the ledger for a restored backup, which is older than anything that was taken out
+   */
+  async audit(app: App, inBackup?: Ledger['counts']): Promise<string[]> {
+    const { keys, jobs } = inBackup === undefined ? this.#takenOut : { keys: [], jobs: [] };
     const rounds = this.ledger.sent.filter(({ kind }) => kind === 'job').map(({ id }) => id);
     for (const endMs = performance.now() + 60_000; ; await sleep(500)) {
       const found = await ask(app, 'read', rounds);
       const { paid, received } = found;
       // A message can also arrive between the reads of a balance and of its payments.
       const hasSettled = received.ids.length >= paid.ids.length && received.euros >= received.ids.length;
-      if (hasSettled || performance.now() > endMs) return this.ledger.audit(found, counts);
+      if (!hasSettled && performance.now() <= endMs) continue;
+      const all = { ...found, keys: [...found.keys, ...keys], jobs: [...found.jobs, ...jobs] };
+      return this.ledger.audit(all, inBackup);
     }
   }
 
