@@ -168,6 +168,41 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     expect(await server.sql('SELECT bare.actor_damage_1(1)')).toBe('');
   });
 
+  test('tables without their routines are refused, and their data can be loaded into a new schema', async () => {
+    await using site = new Site();
+    const schema = 'tables';
+    const postgres = onRows(server, { schema });
+    await installForRole(server, schema);
+    const app = await site.app(postgres);
+    await charge(app);
+    await app.cluster.stop();
+    const file = join(server.folder, 'tables.dump');
+    await server.tool(
+      'pg_dump',
+      '--format=custom',
+      '--no-sync',
+      '--table=tables.*',
+      `--file=${file}`,
+      'shop',
+    );
+    const restore = (...flags: string[]) => server.tool('pg_restore', ...flags, '--dbname=shop', file);
+    const reset = () => server.sql('DROP SCHEMA tables CASCADE; CREATE SCHEMA tables AUTHORIZATION shop');
+
+    await reset();
+    await restore('--table=keys');
+    await expect(site.start(postgres)).rejects.toThrow('restore all of it from one dump');
+    await reset();
+    await restore();
+    const refusal = foreign('has the tables of Quorate, but lacks its functions');
+    await expect(site.start(postgres)).rejects.toMatchObject(refusal);
+    await expect(Cluster.backup(join(server.folder, schema), { postgres })).rejects.toMatchObject(refusal);
+
+    await reset();
+    await installForRole(server, schema);
+    await restore('--data-only');
+    expect(await charge(await site.app(postgres))).toBe(2);
+  });
+
   test('nothing is served while a table, an index or rows are missing, and a reset schema can start again', async () => {
     await using site = new Site();
     const postgres = onRows(server, { schema: 'lacking' });

@@ -6,7 +6,13 @@ import type { StoreUse, Written } from '../store.ts';
 import type { Connection, ConnectionParts } from './connection.ts';
 import { type Change, eraOf, judge, type Seen } from './continuity.ts';
 import { encodeRequests, type Reading, type Request, type Result } from './exchange.ts';
-import { describeMissingParts, failureOf, installationFailure, postgresError } from './postgres-failure.ts';
+import {
+  describeMissingParts,
+  failureOf,
+  installationFailure,
+  postgresError,
+  requireRoutines,
+} from './postgres-failure.ts';
 import { RenewedConnection } from './renewed-connection.ts';
 import { type Inspection, inspection, statementsFor } from './schema.ts';
 
@@ -192,14 +198,15 @@ export class Database {
       );
     if (found.isInstalled && found.lacksRights && access !== 'read')
       throw failure('42501', `permission denied for the tables in schema ${options.schema}`);
+    // After a restart of the thread, a missing schema may be one that is being restored.
+    const isFirst = this.#seen.get() === undefined;
+    if (isFirst) requireRoutines(this.endpoint, options.schema, found);
     if (!found.isInstalled && access !== 'create')
       throw postgresError(
         this.endpoint,
         'ERR_NOT_FOUND',
         `the schema ${options.schema} has no data of Quorate`,
       );
-    // After a restart of the thread, a missing schema may be one that is being restored.
-    const isFirst = this.#seen.get() === undefined;
     if (isFirst) this.#requireComplete(found);
     if (!found.isInstalled && isFirst)
       await connection.send(this.#statements.install).catch((error: unknown) => {

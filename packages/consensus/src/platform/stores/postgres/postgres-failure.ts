@@ -33,7 +33,11 @@ const causes: readonly (readonly [RegExp, ErrorCode, advice: string])[] = [
     'ERR_NOT_ALLOWED',
     'grant the role CONNECT on the database, USAGE on the schema, and SELECT, INSERT, UPDATE and DELETE on its tables',
   ],
-  [/^(42P07|42723) /, 'ERR_NOT_ALLOWED', 'set storage.postgres.schema to a schema that only Quorate uses'],
+  [
+    /^(42P07|42723) /,
+    'ERR_NOT_ALLOWED',
+    "if Quorate's schema was restored in part, restore all of it from one dump. Otherwise set storage.postgres.schema to a schema that only Quorate uses",
+  ],
   [
     /^25006 |^0A000 .*hot standby/,
     'ERR_NOT_ALLOWED',
@@ -94,6 +98,15 @@ export function installationFailure(endpoint: string, schema: string, error: unk
     `${messageOf(error)}; this role may not create Quorate's tables. Let another role run the SQL that ` +
     `\`quorate schema ${schema}\` prints, and grant the rights that \`quorate help schema\` lists`;
   return postgresError(endpoint, 'ERR_NOT_ALLOWED', what);
+}
+
+/** A dump of tables omits the functions. Advice to use another schema would lead to an empty app. */
+export function requireRoutines(endpoint: string, schema: string, { missing }: Inspection): void {
+  if (missing.length !== routineNames.length || !routineNames.every((name) => missing.includes(name))) return;
+  const what =
+    `the schema ${schema} has the tables of Quorate, but lacks its functions. Restore the whole schema from one dump. If ` +
+    `the dump has only tables, drop them, run the SQL that \`quorate schema ${schema}\` prints, and restore only their data`;
+  throw postgresError(endpoint, 'ERR_FOREIGN_DATA', what);
 }
 
 /** Names both cures, because only the operator knows whether the data is meant to come back. */
