@@ -150,8 +150,16 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
   test('a schema without its data is refused until an operator accepts it, and a new one takes the data of a dump', async () => {
     await using site = new Site();
     const schema = 'bare';
+    const [source, backup] = [
+      await site.app(onRows(server, { schema: 'source' })),
+      join(server.folder, schema),
+    ];
+    await source.cluster.backup(backup, patient);
+    await source.cluster.stop();
     await installForRole(server, schema);
     await (await dumpOf(server, schema))('--clean', '--schema-only');
+    const restoring = Cluster.restore(backup, { postgres: onRows(server, { schema }) });
+    await expect(restoring).rejects.toMatchObject(foreign('restored without its data'));
     const refusal = await site.start(onRows(server, { schema })).catch((error: unknown) => error);
     expect(refusal).toMatchObject(foreign('restored without its data. Finish the restore'));
     const tables = await tablesOf(server, schema);

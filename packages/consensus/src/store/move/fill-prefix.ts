@@ -30,8 +30,13 @@ export interface FillParts extends Pick<Identity, 'id' | 'countFrom'> {
   readonly store: Pick<Store, 'transact'>;
   readonly prefix: string;
   readonly clock: Clock;
-  /** Given if the prefix keeps its actors in rows. It writes them for as long as `id` has this revision. */
-  fillRows?(idRevision: number): Promise<{ confirm(): Promise<void> }>;
+  /** Given if the prefix keeps its actors in rows. */
+  readonly rows?: {
+    /** Prepares their tables. It runs before `id` is written, so that a refusal changes nothing. */
+    found(): Promise<void>;
+    /** Writes them for as long as `id` has this revision. */
+    fill(idRevision: number): Promise<{ confirm(): Promise<void> }>;
+  };
   /** Deletes the rows of an unfinished restore. */
   readonly discardRows?: ((cluster: string) => Promise<void>) | undefined;
 }
@@ -48,7 +53,7 @@ export async function fillPrefix(parts: FillParts, groups: readonly RestoredStat
     throw takenOver(prefix);
   };
   for (const cluster of identity.abandoned ?? []) await parts.discardRows?.(cluster);
-  const rows = await parts.fillRows?.(id.revision);
+  const rows = await parts.rows?.fill(id.revision);
   for (const { number, foundingVersion, snapshot } of groups) {
     const keys = keysOf(prefix, number);
     const info = snapshot && (await writeChunks(keys, restoredClaim, snapshot(), write));
@@ -69,7 +74,7 @@ export function takenOver(prefix: string): CodedError {
 
 /** Also removes what an unfinished restore has left. */
 async function claim(
-  { store, prefix, clock, id, countFrom, fillRows }: FillParts,
+  { store, prefix, clock, id, countFrom, rows }: FillParts,
   keys: Keys,
 ): Promise<{ readonly id: Guard; readonly identity: Identity }> {
   for (;;) {
@@ -86,7 +91,8 @@ async function claim(
         const line = `the store already has data under ${keys.root}; a restore needs a prefix that is empty. An instance that starts creates data, so restore under another prefix before you start one`;
         throw new CodedError('ERR_FOREIGN_DATA', line, { prefix });
       }
-      const format = fillRows === undefined ? engineFormat : rowsFormat;
+      await rows?.found();
+      const format = rows === undefined ? engineFormat : rowsFormat;
       const abandoned =
         before?.format === rowsFormat ? [...(before.abandoned ?? []), before.id] : before?.abandoned;
       const value = encodeJson({ format, id, etcdCluster, countFrom, state: 'restoring', abandoned });

@@ -14,7 +14,6 @@ import {
 } from '../../../replication/state/snapshot-header.ts';
 import { joined, SnapshotChunks } from '../../../replication/state/state-bytes.ts';
 import { type FillParts, fillPrefix, type RestoredState } from '../../move/fill-prefix.ts';
-import { retrying } from '../../move/retrying.ts';
 import { foundRows } from '../founding.ts';
 import { RowFiller, type RowTarget } from './row-filler.ts';
 import { moverModuleOf, ScratchStates } from './scratch-states.ts';
@@ -60,10 +59,9 @@ export async function restoreAsRows(
 
   const nowMs = Math.floor(parts.clock.wallMs());
   const reader = states.mover.readerOf(moved, nowMs);
-  const fillRows = async (idRevision: number): Promise<RowFiller> => {
-    const { id: cluster, prefix, postgres, clock } = parts;
-    const driver = await loadDriver();
-    await retrying(clock, () => foundRows({ driver, options: postgres, clock }, cluster));
+  const { id: cluster, prefix, postgres, clock } = parts;
+  const found = async () => foundRows({ driver: await loadDriver(), options: postgres, clock }, cluster);
+  const fill = async (idRevision: number): Promise<RowFiller> => {
     const filling = { cluster, prefix, idRevision, agreedMs: reader.agreedMs, nowMs };
     const filler = new RowFiller({ ...parts, schema: postgres.schema }, filling);
     for (const name of reader.names) {
@@ -78,7 +76,7 @@ export async function restoreAsRows(
     return filler;
   };
   const { snapshot } = first;
-  await fillPrefix({ ...parts, fillRows }, [
+  await fillPrefix({ ...parts, rows: { found, fill } }, [
     moved.size > 0 && snapshot ? { ...first, snapshot: () => withCatalog(snapshot(), catalog) } : first,
     ...named.filter(({ name = '' }) => !moved.has(name)),
   ]);
