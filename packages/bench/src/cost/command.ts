@@ -69,7 +69,7 @@ Examples:
 
 export const costCommand = defineMeasurement({
   name: 'cost',
-  description: 'Count the function calls and allocated bytes of each kind of operation.',
+  description: 'Count the function calls and allocated bytes of commands, keys, locks and SQL.',
   notes,
   options: [
     comparedAlgorithmsOption(),

@@ -16,7 +16,7 @@ The backup is written on this machine, while the cluster keeps serving. Needs
 the full secret. A backup that fails or is interrupted leaves the folder empty.
 
 On etcd or PostgreSQL, no instance has to run, but the file must name the app's
-state machines.
+state machines, except those of actors in rows.
 
 Example:
   quorate backup ./backups/friday`;
