@@ -101,10 +101,10 @@ const calls = {
     };
   },
   async takeOut(orders, rounds) {
-    const values = await Promise.all(orders.map((id) => kv.get(`orders/${id}`, patient)));
+    const entries = await Promise.all(orders.map((id) => kv.get(`orders/${id}`, patient)));
     const jobs = await load.completedJobs(rounds);
     await Promise.all([...orders.map((id) => kv.delete(`orders/${id}`, patient)), load.removeJobs(jobs)]);
-    return { keys: values.filter((value) => value !== undefined), jobs };
+    return { keys: entries.flatMap((entry) => entry?.value ?? []), jobs };
   },
   async starve(durationMs) {
     const free = useUpDescriptors();
