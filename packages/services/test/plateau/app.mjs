@@ -114,7 +114,11 @@ const calls = {
   backUp: async (folder) => void (await cluster.backup(folder, patient)),
   leader: () => cluster.status().leader,
   problems: async () => (await cluster.health({ timeoutMs: 10_000 })).problems,
-  measure: () => measureProcess(/node \w+|disk|handlers/),
+  async measure() {
+    // A node keeps an engine of 8 MiB for ten seconds after a transaction. Slow rounds would let it come and go.
+    await load?.runTransaction();
+    return measureProcess(/node \w+|disk|handlers/);
+  },
 };
 
 process.on('message', async ({ id, name, given }) => {

@@ -215,6 +215,7 @@ export async function openLoad(
       const found = await all(rounds.length, (at) => jobs.get(`round-${rounds[at]}`, patient));
       return rounds.filter((_, at) => found[at]?.state === 'completed');
     },
+    runTransaction: () => db.transaction((tx) => tx.run('delete from notes where id < 0'), patient),
     removeJobs: (rounds) => all(rounds.length, (at) => jobs.remove(`round-${rounds[at]}`, patient)),
     /** @returns the paths that lack what `prepare` or `fill` wrote last. A round checks and removes its own files. */
     async lostFiles(isFilled) {
