@@ -331,6 +331,21 @@ test('an actor gets a slot only at its second change within a generation', () =>
   expect(slots()).toHaveLength(1);
 });
 
+test('a removed actor is forgotten among those that have changed once', () => {
+  const shelves = new TreeShelves(new Stored(new NodeCache(2 ** 20)).pages);
+  const state = new GroupState(shelves);
+  const put = (value: number) => state.put('ada', { state: packState(value), timers: [] }, context);
+  const slots = () => [...shelves.tree.range(area.busy, area.busy + beyond)];
+  put(0);
+  put(1);
+  state.put('ada', undefined, context);
+  put(0);
+  put(1);
+  expect(slots()).toHaveLength(0);
+  put(2);
+  expect(slots()).toHaveLength(1);
+});
+
 test('a removal also erases the copies of a state in the slots that release 0.4.0 has deleted', () => {
   const { pages } = new Stored(new NodeCache(2 ** 20));
   const shelves = new TreeShelves(pages);
