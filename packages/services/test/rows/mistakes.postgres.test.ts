@@ -279,6 +279,8 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
       'kept in rows',
     );
     expect(await add()).toEqual([2, 2]);
+    const backup = join(server.folder, 'wrong');
+    await right.cluster.backup(backup, patient);
     await right.cluster.stop();
     // Alone, it would convert the group, which no definition could open afterwards.
     await eventually(async () =>
@@ -292,7 +294,9 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
       'DROP ROUTINE wrong.actor_exchange_1',
     ]) {
       await server.sql(loss);
-      await expect(site.start(postgres)).rejects.toMatchObject(foreign('restore all of it from one dump'));
+      const refusal = foreign('restore all of it from one dump');
+      await expect(site.start(postgres)).rejects.toMatchObject(refusal);
+      await expect(Cluster.restore(backup, { postgres })).rejects.toMatchObject(refusal);
     }
     expect(
       await server.sql(
