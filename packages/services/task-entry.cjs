@@ -7,7 +7,7 @@ process.removeAllListeners('uncaughtException').removeAllListeners('unhandledRej
 if (process.hasUncaughtExceptionCaptureCallback() && !process.domain)
   process.setUncaughtExceptionCaptureCallback(null);
 exports.default = new Promise((resolve) => {
-  import('./dist/compute/task-thread.js').then(
+  import('./dist/jobs/task-thread.js').then(
     (module) => resolve(module.default),
     // Node remembers a failed import, so the thread has to end. Piscina would ignore a rejection and keep it.
     (error) =>

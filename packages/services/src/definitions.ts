@@ -4,17 +4,17 @@ import { availableActorName } from './available/actor.ts';
 import { spawnStore } from './available/available-kv.ts';
 import { reasonNotCaughtUp } from './available/readiness.ts';
 import { servicesGroupName } from './client/service-group.ts';
-import { stopOwnWorkers } from './compute/draining.ts';
-import { stopProcessWorkers } from './compute/process-worker.ts';
-import { workersName } from './compute/worker-actor.ts';
 import { blockActorName } from './files/block-message.ts';
 import { filesGroupName, neededBlocks } from './files/needed-blocks.ts';
 import { checkBlocks } from './files/repair/fill-check.ts';
 import { spawnBlockActors, startUpkeep } from './files/repair/upkeep.ts';
-import { measureServices } from './metrics.ts';
+import { firstVersion, versionAtLevel3 } from './format/versions.ts';
+import { measureServices } from './inspection/metrics.ts';
+import { stopOwnWorkers } from './jobs/draining.ts';
+import { stopProcessWorkers } from './jobs/process-worker.ts';
+import { workersName } from './jobs/worker-actor.ts';
 import { checkShards, startShardUpkeep } from './shard/upkeep.ts';
 import { sweepForReaders } from './transactions/reader-sweep.ts';
-import { firstVersion, versionAtLevel3 } from './versions.ts';
 
 export const builtInServices: readonly ServiceDefinition[] = [
   {

@@ -10,19 +10,19 @@ import {
   wallTimeKey,
 } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
-import { addsData } from './adds-data.ts';
-import { checkCommand } from './command-shapes.ts';
 import { filesGroupName, neededBlocks } from './files/needed-blocks.ts';
-import { type Command, commandKind, type HistoryLimits, type Query } from './message.ts';
-import { defaultHistoryLimits } from './state/history.ts';
-import { ServicesState } from './state/services-state.ts';
+import { addsData } from './format/adds-data.ts';
+import { checkCommand } from './format/command-shapes.ts';
+import { type Command, commandKind, type HistoryLimits, type Query } from './format/message.ts';
 import {
   type CallVersions,
   callVersions,
   firstVersion,
   newestVersionIn,
   versionAtLevel3,
-} from './versions.ts';
+} from './format/versions.ts';
+import { defaultHistoryLimits } from './state/history.ts';
+import { ServicesState } from './state/services-state.ts';
 
 // A guest of a shared directory that makes a backup loads this module, even if it has never imported the services.
 registerNeededFiles(filesGroupName, neededBlocks);

@@ -1,8 +1,8 @@
 /** Spans for the calls of durable actors and for the attempts of tasks. The app supplies OpenTelemetry. */
 import { type CodedError, messageOf } from '@quorate/core';
-import { formatTrace, parseTrace } from './carried-trace.ts';
-import type { Outcome } from './job-messages.ts';
-import { invalid } from './limits.ts';
+import { formatTrace, parseTrace } from './format/carried-trace.ts';
+import type { Outcome } from './format/job-messages.ts';
+import { invalid } from './format/limits.ts';
 
 interface SpanContext {
   readonly traceId: string;

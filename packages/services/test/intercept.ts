@@ -1,8 +1,8 @@
 /** A client whose calls a test can hold back or lose one by one, and keys in chosen shards. */
 import type { GroupSource } from '@quorate/consensus';
 import type { Kv } from '@quorate/services';
-import { BatchReader } from '../src/command-batch.ts';
-import { type Command, commandKind, type Query } from '../src/message.ts';
+import { BatchReader } from '../src/format/command-batch.ts';
+import { type Command, commandKind, type Query } from '../src/format/message.ts';
 
 type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
 

@@ -32,7 +32,6 @@ import { MemoryStream } from '../../core/test/socket/memory-stream.ts';
 import { misshapen, mutated } from '../../core/test/wire/fuzzing.ts';
 import { WorkloadRun } from '../../simulation/src/workload/workload-run.ts';
 import { MemoryFileSystem } from '../../storage/src/index.ts';
-import { defineWorkerActor, workersName } from '../src/compute/worker-actor.ts';
 import {
   AvailableKv,
   availableActor,
@@ -43,6 +42,7 @@ import {
   Jobs,
   serviceStateMachines,
 } from '../src/index.ts';
+import { defineWorkerActor, workersName } from '../src/jobs/worker-actor.ts';
 
 const seed = Number(process.env['QUORATE_FUZZ_SEED'] ?? 1);
 const mutationsPerAlgorithm = 2_000;

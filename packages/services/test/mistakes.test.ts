@@ -2,9 +2,9 @@
 import { simulateCluster } from '@quorate/simulation';
 import { expect, test } from 'vitest';
 import { servicesGroupName } from '../src/client/service-group.ts';
+import { commandKind } from '../src/format/message.ts';
 import { filesGroupName, serviceStateMachines } from '../src/index.ts';
 import { verifiedServices } from '../src/machine.ts';
-import { commandKind } from '../src/message.ts';
 
 const options = {
   seed: 1,

@@ -5,12 +5,12 @@ import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { describe, expect, test } from 'vitest';
 import { oneInCi } from '../../core/test/ci-sample.ts';
 import { ServiceGroup } from '../src/client/service-group.ts';
-import { canBeBatched, needsSecondBatch } from '../src/command-batch.ts';
+import { canBeBatched, needsSecondBatch } from '../src/format/command-batch.ts';
+import { type Command, commandKind } from '../src/format/message.ts';
+import { type CallVersions, callVersions, firstVersion } from '../src/format/versions.ts';
 import { Kv, Locks, servicesGroupName } from '../src/index.ts';
 import { defineServices } from '../src/machine.ts';
-import { type Command, commandKind } from '../src/message.ts';
 import { defaultHistoryLimits } from '../src/state/history.ts';
-import { type CallVersions, callVersions, firstVersion } from '../src/versions.ts';
 import { codeOf, take } from './calm-cluster.ts';
 
 const patient = { timeoutMs: 30_000 };

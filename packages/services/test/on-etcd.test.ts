@@ -6,8 +6,6 @@ import { environmentOf, PostgresStore } from '@quorate/consensus/internal';
 import { pause } from '@quorate/core/internal';
 import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { EventLoopRunner } from '../src/compute/event-loop/event-loop-runner.ts';
-import { defineWorkerActor, workersName } from '../src/compute/worker-actor.ts';
 import {
   AvailableKv,
   DurableActors,
@@ -20,6 +18,8 @@ import {
   serviceStateMachines,
   type TaskContext,
 } from '../src/index.ts';
+import { EventLoopRunner } from '../src/jobs/event-loop/event-loop-runner.ts';
+import { defineWorkerActor, workersName } from '../src/jobs/worker-actor.ts';
 import { take } from './calm-cluster.ts';
 import { begun, range } from './contract/steps.ts';
 import { patient } from './contract/test-cluster.ts';

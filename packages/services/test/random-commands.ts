@@ -1,7 +1,13 @@
 /** A seeded run of all kinds of commands on the state of the services, with few names, so that they meet. */
 import { seededRandom } from '@quorate/core';
-import { failureOf, type News, type Report, type Taken } from '../src/job-messages.ts';
-import { type Command, type Conditions, commandKind, isRefusal, type LockWish } from '../src/message.ts';
+import { failureOf, type News, type Report, type Taken } from '../src/format/job-messages.ts';
+import {
+  type Command,
+  type Conditions,
+  commandKind,
+  isRefusal,
+  type LockWish,
+} from '../src/format/message.ts';
 import { ServicesState } from '../src/state/services-state.ts';
 
 export const newState = (): ServicesState => new ServicesState({ changesMax: 50, bytesMax: 450 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { defineTask, Jobs, Kv, Locks, Names, servicesGroupName } from '@quorate/services';
 import { type TestContext, test } from 'vitest';
-import { commandKind } from '../src/message.ts';
+import { commandKind } from '../src/format/message.ts';
 
 function startOnCopy(
   name: string,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Kv, Locks, servicesGroupName } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
-import { callVersions, newestVersionIn } from '../src/versions.ts';
+import { callVersions, newestVersionIn } from '../src/format/versions.ts';
 
 const patient = { timeoutMs: 30_000 };
 const next = newestVersionIn(callVersions) + 1;

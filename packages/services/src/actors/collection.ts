@@ -1,5 +1,5 @@
 /** The API of the ordered maps that an actor has beside its state. */
-import { invalid } from '../limits.ts';
+import { invalid } from '../format/limits.ts';
 import { isProbed, lookUp } from './handlers.ts';
 import type { CollectionKey } from './replicated/pages/collection-keys.ts';
 

@@ -1,5 +1,5 @@
 /** The type with which a function can take a handler's first argument. */
-import type { TaskDefinition, TaskUrl } from '../compute/task.ts';
+import type { TaskDefinition, TaskUrl } from '../jobs/task.ts';
 import type { CollectionOwner } from './collection.ts';
 import type { DurableActor, Sender } from './handlers.ts';
 

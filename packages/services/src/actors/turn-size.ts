@@ -1,6 +1,6 @@
 /** Upper bounds for the bytes that a turn adds to an entry. A tight bound costs more, and is needed only near the limit. */
-import { invalid } from '../limits.ts';
-import { bytesOf, type StoredValue } from '../value.ts';
+import { invalid } from '../format/limits.ts';
+import { bytesOf, type StoredValue } from '../format/value.ts';
 import type { Actor } from './replicated/actor-table.ts';
 import { bytesOfMessage, rowOf } from './replicated/message-queue.ts';
 import { patchOf, wholeBytesMax } from './replicated/patch.ts';

@@ -1,6 +1,7 @@
 /** Converts the lifetimes that other libraries ask for into options of `put`. */
+
+import { ttlMsMax } from '../format/limits.ts';
 import type { PutOptions } from '../kv/kv.ts';
-import { ttlMsMax } from '../limits.ts';
 
 /** A fraction is rounded up, a lifetime that is over becomes the shortest one, and one of over ten years has no end. */
 export function expiringIn(ttlMs: number | undefined): PutOptions {

@@ -1,8 +1,8 @@
 /** `quorate/keyv`: a storage adapter for Keyv 5 and 6. */
 import { EventEmitter } from 'node:events';
 import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
+import { checkName } from '../format/limits.ts';
 import type { Kv } from '../kv/kv.ts';
-import { checkName } from '../limits.ts';
 import { expiringIn } from './expiry.ts';
 
 /** The options of a {@link KeyvStore}. */

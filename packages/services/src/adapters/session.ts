@@ -1,8 +1,8 @@
 /** `quorate/session`: session stores for express-session and `@fastify/session`. */
 import { callApart, hasCode, systemClock } from '@quorate/core';
 import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
+import { checkName, invalid } from '../format/limits.ts';
 import type { Kv } from '../kv/kv.ts';
-import { checkName, invalid } from '../limits.ts';
 import { expiringIn } from './expiry.ts';
 
 /** The options of a session store. */

@@ -4,7 +4,7 @@ import type { ServiceContext } from '@quorate/consensus';
 import { requireMemory } from '@quorate/consensus/internal';
 import { hasCode, messageOf, type Schema } from '@quorate/core';
 import { askPatiently, isPaced, movedAtMs, pause, Turns } from '@quorate/core/internal';
-import { isMemoryFull } from '../adds-data.ts';
+import { isMemoryFull } from '../format/adds-data.ts';
 import type { KeyState } from './key-state.ts';
 import { answers, type Request } from './message.ts';
 import type { Store } from './store.ts';

@@ -1,6 +1,6 @@
 /** States by key, under a hash tree of two levels that each change updates in constant time. */
 import { createHash } from 'node:crypto';
-import { sizeOf } from '../value.ts';
+import { sizeOf } from '../format/value.ts';
 import { type KeyState, neverWritten } from './key-state.ts';
 
 /** The number of branches of the root, and of leaves of each branch. */

@@ -1,5 +1,5 @@
 /** What a node knows of one key, and how two such states merge: dotted version vectors [DottedVersions]. Pure. */
-import { type StoredValue, sizeOf } from '../value.ts';
+import { type StoredValue, sizeOf } from '../format/value.ts';
 import {
   compareDots,
   type Dot,

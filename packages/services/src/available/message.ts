@@ -10,8 +10,8 @@ import {
   text,
   tuple,
 } from '@quorate/core';
-import { nameBytesMax } from '../limits.ts';
-import { ownCopyOf, type StoredValue } from '../value.ts';
+import { nameBytesMax } from '../format/limits.ts';
+import { ownCopyOf, type StoredValue } from '../format/value.ts';
 import { fanOut, leafCount } from './hash-tree.ts';
 import type { KeyState } from './key-state.ts';
 import { type Table, tables } from './store.ts';

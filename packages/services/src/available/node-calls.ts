@@ -4,7 +4,7 @@ import type { Environment } from '@quorate/consensus/internal';
 import { type Clock, CodedError, inTime, type Schema } from '@quorate/core';
 import { askPatiently, movedAtMs, pause, rejectWithCaller } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
-import { invalid } from '../limits.ts';
+import { invalid } from '../format/limits.ts';
 import { CallQueue } from './call-queue.ts';
 import type { Request } from './message.ts';
 import { isUnanswered } from './unanswered.ts';

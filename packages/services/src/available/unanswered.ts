@@ -1,6 +1,6 @@
 /** The failures of an ask that say nothing about the request, so that it is worth sending again. */
 import { type ErrorCode, hasCode } from '@quorate/core';
-import { isMemoryFull } from '../adds-data.ts';
+import { isMemoryFull } from '../format/adds-data.ts';
 
 const codes: readonly ErrorCode[] = [
   'ERR_ASK_TIMEOUT',

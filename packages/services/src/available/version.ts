@@ -1,7 +1,7 @@
 /** The `version` of a read as text: a checksum over the key and the vector, then the vector. */
 import { createHash } from 'node:crypto';
 import { decodeValue, encodeValue, hasCode } from '@quorate/core';
-import { invalid } from '../limits.ts';
+import { invalid } from '../format/limits.ts';
 import { versionVector } from './message.ts';
 import type { VersionVector } from './version-vector.ts';
 

@@ -2,8 +2,8 @@
 import type { CallOptions, Group } from '@quorate/consensus';
 import { type Clock, CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import type { Command, Query } from '../message.ts';
-import { type CallVersions, firstVersion, newestVersionIn } from '../versions.ts';
+import type { Command, Query } from '../format/message.ts';
+import { type CallVersions, firstVersion, newestVersionIn } from '../format/versions.ts';
 import type { Call } from './call.ts';
 
 const askEveryMs = 100;

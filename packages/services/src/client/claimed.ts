@@ -8,7 +8,7 @@ import {
   commandKind,
   firstReaderNumber,
   type Query,
-} from '../message.ts';
+} from '../format/message.ts';
 import { Call } from './call.ts';
 import { Outcome } from './outcome.ts';
 

@@ -1,8 +1,8 @@
 /** Turns the options of a write into the conditions of its command. */
 import type { CallOptions } from '@quorate/consensus';
 import { warnOnce } from '@quorate/core/internal';
-import { checkName, checkWhole, invalid, ttlMsMax } from '../limits.ts';
-import { type Conditions, noConditions } from '../message.ts';
+import { checkName, checkWhole, invalid, ttlMsMax } from '../format/limits.ts';
+import { type Conditions, noConditions } from '../format/message.ts';
 
 /**
  * Identifies the lock that guards a write. Pass a {@link Lock}, or a name and token that you received from

@@ -1,6 +1,6 @@
 /** The entries that reads return. */
-import type { EntryRow } from '../message.ts';
-import { withDecoded } from '../value.ts';
+import type { EntryRow } from '../format/message.ts';
+import { withDecoded } from '../format/value.ts';
 
 /** A key with its value and revision. */
 export interface Entry<T = unknown> {

@@ -1,6 +1,6 @@
 /** Turns the options of a list into the queries for its pages. */
-import { checkFlag, checkName, checkWhole } from '../limits.ts';
-import type { EntryRow, Page, Query, ReadRange } from '../message.ts';
+import { checkFlag, checkName, checkWhole } from '../format/limits.ts';
+import type { EntryRow, Page, Query, ReadRange } from '../format/message.ts';
 
 /** Selects and orders the keys of a list. `start`, `end` and `after` are whole keys, including the prefix. */
 export interface RangeOptions {

@@ -3,7 +3,7 @@ import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { environmentOf, needsFullSecret, timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError, disposalNote } from '@quorate/core';
 import { withCaller } from '@quorate/core/internal';
-import { invalid } from '../limits.ts';
+import { invalid } from '../format/limits.ts';
 import { Call, type CallLimits } from './call.ts';
 import { type ServiceGroup, servicesGroupName } from './service-group.ts';
 

@@ -1,7 +1,7 @@
 /** How a call learns its outcome. On the paths that every call takes, a promise for each layer costs more than the work. */
 import { CodedError } from '@quorate/core';
 import { rejectWithCaller } from '@quorate/core/internal';
-import { isRefusal, type Refusal } from '../message.ts';
+import { isRefusal, type Refusal } from '../format/message.ts';
 
 /** Receives the outcome of an operation, exactly once. Its methods do not throw. */
 export interface Receiver<T> {

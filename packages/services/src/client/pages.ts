@@ -1,5 +1,5 @@
 /** Reads a listing page by page. */
-import type { Page } from '../message.ts';
+import type { Page } from '../format/message.ts';
 
 /** @param ask gives the page behind a key; each row begins with its key */
 export async function* pagesOf<Row extends readonly [string, ...unknown[]]>(

@@ -4,7 +4,7 @@ import { CodedError, hasCode } from '@quorate/core';
 import { type Call, endlessMs } from '../client/call.ts';
 import { pagesOf } from '../client/pages.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import { fitsIn, invalid, nameBytesMax } from '../limits.ts';
+import { fitsIn, invalid, nameBytesMax } from '../format/limits.ts';
 import {
   type Conditions,
   commandKind,
@@ -13,9 +13,9 @@ import {
   type ReadSet,
   type SmallFileWritten,
   type Write,
-} from '../message.ts';
+} from '../format/message.ts';
+import { sizeOf } from '../format/value.ts';
 import { parentOf, rootPath } from '../state/path.ts';
-import { sizeOf } from '../value.ts';
 import { FileInfo, type StoredFile } from './file-info.ts';
 import { decodeManifest, encodeManifest, keyPrefix, type Manifest } from './manifest.ts';
 import { isFenced } from './stored-blocks.ts';

@@ -8,8 +8,8 @@ import { copyOfOptions, Turns, throwWithCaller, whenAborted } from '@quorate/cor
 import type { Call } from '../client/call.ts';
 import { conditionsOf, warnOfUndefinedConditions } from '../client/conditions.ts';
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
+import { checkFlag, checkFunction, invalid } from '../format/limits.ts';
 import { OwnLeases } from '../lease/own-leases.ts';
-import { checkFlag, checkFunction, invalid } from '../limits.ts';
 import { checkPath, rootPath } from '../state/path.ts';
 import { BlockClient } from './block-client.ts';
 import type { CheckReport } from './check-report.ts';

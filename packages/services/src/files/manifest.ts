@@ -1,7 +1,7 @@
 /** What the cluster keeps of a file beside its blocks. Its keys and its encoding are a stored format. */
 import { createHash } from 'node:crypto';
 import { type Clock, CodedError } from '@quorate/core';
-import { fromStored, type StoredValue, toStored } from '../value.ts';
+import { fromStored, type StoredValue, toStored } from '../format/value.ts';
 
 export interface Block {
   /** The SHA-256 of its bytes, in hexadecimal. */

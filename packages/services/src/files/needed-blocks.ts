@@ -1,7 +1,7 @@
 /** The blocks that a backup has to hold, so that every file in its state can be read. */
 import type { NeededFile } from '@quorate/consensus';
 import { pagesOf } from '../client/pages.ts';
-import type { EntryRow, Page } from '../message.ts';
+import type { EntryRow, Page } from '../format/message.ts';
 import { defaultHistoryLimits } from '../state/history.ts';
 import { ServicesState } from '../state/services-state.ts';
 import { blockActorName } from './block-message.ts';

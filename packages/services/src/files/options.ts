@@ -1,7 +1,7 @@
 /** The options of `Files` and its methods, and their validation. */
 import type { CallOptions } from '@quorate/consensus';
+import { checkWhole, invalid } from '../format/limits.ts';
 import { ttlMsOf } from '../lease/lease-keeper.ts';
-import { checkWhole, invalid } from '../limits.ts';
 import type { CheckProgress } from './check-report.ts';
 import { smallFileBytesMax } from './manifest.ts';
 import { blockBytesMax } from './node/block-disk.ts';

@@ -1,7 +1,7 @@
 /** The client's side of `state/files/small-blocks.ts`: files whose only block is in the replicated state, and not on the disks. */
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import type { Query } from '../message.ts';
+import type { Query } from '../format/message.ts';
 import { blockNameOf, keyPrefix } from './manifest.ts';
 
 /** The content of a write that finds the budget spent has gone through the log in vain, so the next ones do not try. */

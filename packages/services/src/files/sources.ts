@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { CodedError } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { discard, isAsyncIterable, isSourceData, Source, withFixedItems } from '../client/source.ts';
-import { invalid } from '../limits.ts';
+import { invalid } from '../format/limits.ts';
 import { type IdleLimits, IdleTimer, uploadTimedOut } from './idle-timer.ts';
 import type { FileData } from './options.ts';
 import type { Upload } from './upload.ts';

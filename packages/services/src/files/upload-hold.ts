@@ -9,8 +9,8 @@ import { CodedError, type Timer } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
+import { commandKind, type Write } from '../format/message.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
-import { commandKind, type Write } from '../message.ts';
 import { type Block, encodeManifest, keyPrefix, manifestOf } from './manifest.ts';
 import type { UploadLease, UploadLeases } from './upload-leases.ts';
 

@@ -6,9 +6,9 @@ import { hasCode, type Timer } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
+import { commandKind } from '../format/message.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import type { OwnLeases } from '../lease/own-leases.ts';
-import { commandKind } from '../message.ts';
 import { keyPrefix } from './manifest.ts';
 
 const sharedForMs = 1_000;

@@ -7,8 +7,8 @@
  */
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import { commandKind, type EntryRow } from '../message.ts';
-import { fromStored, type StoredValue, toStored } from '../value.ts';
+import { commandKind, type EntryRow } from '../format/message.ts';
+import { fromStored, type StoredValue, toStored } from '../format/value.ts';
 import type { BlockActors } from './block-message.ts';
 
 /** Its value is a list of nodes, or null. It is never deleted, because revision 0 must not come back. */

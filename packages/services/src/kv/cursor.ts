@@ -1,5 +1,5 @@
 /** Where a watch stands: one position for each of its shards. Apps store its text, so every later version reads it. */
-import { invalid } from '../limits.ts';
+import { invalid } from '../format/limits.ts';
 
 export interface Cursor {
   /** Its text begins with this: the number of the shard and a colon, if only one of several is watched. */

@@ -3,12 +3,12 @@ import type { CallOptions, Consistency, QueryOptions } from '@quorate/consensus'
 import type { CallLimits } from '../client/call.ts';
 import type { Lifetime } from '../client/lifetime.ts';
 import { rowsOf, type ServiceGroup } from '../client/service-group.ts';
+import { type Command, type Conditions, commandKind, type EntryRow } from '../format/message.ts';
+import type { StoredValue } from '../format/value.ts';
 import { leaseIn } from '../lease/held-lease.ts';
-import { type Command, type Conditions, commandKind, type EntryRow } from '../message.ts';
 import { isSharded } from '../shard/layout.ts';
 import type { Shards } from '../shard/shards.ts';
 import { isLocked, type Recovery } from '../transactions/recovery.ts';
-import type { StoredValue } from '../value.ts';
 
 type KeyCommand = Extract<
   Command,

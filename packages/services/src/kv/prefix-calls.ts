@@ -6,7 +6,7 @@ import type { Call } from '../client/call.ts';
 import { type Entry, entryOf, keyEntryOf } from '../client/entry.ts';
 import { type KeyRange, pageQueryOf, rangeOf } from '../client/key-range.ts';
 import type { Lifetime } from '../client/lifetime.ts';
-import { commandKind, type EntryRow, type Page, type Tally } from '../message.ts';
+import { commandKind, type EntryRow, type Page, type Tally } from '../format/message.ts';
 import { mergedPages } from '../shard/merged-pages.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Recovery } from '../transactions/recovery.ts';

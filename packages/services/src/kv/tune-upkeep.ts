@@ -2,7 +2,7 @@
 import type { CallOptions, GroupSource } from '@quorate/consensus';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
-import { checkWhole } from '../limits.ts';
+import { checkWhole } from '../format/limits.ts';
 import { shardUpkeepOf } from '../shard/upkeep.ts';
 
 /** Unlike `Kv.open`, it leaves the layout of a new store to the first app that opens it. */

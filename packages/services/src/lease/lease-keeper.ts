@@ -9,8 +9,8 @@ import { CodedError, hasCode, type Timer } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import { checkWhole } from '../limits.ts';
-import { commandKind } from '../message.ts';
+import { checkWhole } from '../format/limits.ts';
+import { commandKind } from '../format/message.ts';
 
 export interface LeaseTerms {
   readonly ttlMs: number;

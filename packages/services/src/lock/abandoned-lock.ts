@@ -5,7 +5,7 @@
 import type { Cluster, GroupSource } from '@quorate/consensus';
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import type { HolderRow } from '../message.ts';
+import type { HolderRow } from '../format/message.ts';
 
 /** The lowest token that this process was granted in each group. Holders with a lower one are in other processes. */
 const firstTokens = new WeakMap<ServiceGroup, number>();

@@ -3,8 +3,8 @@ import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { repeat } from '../client/repeat.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
+import { commandKind } from '../format/message.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
-import { commandKind } from '../message.ts';
 
 const retryAfterMs = 250;
 const upgradeCheckEveryMs = 1_000;

@@ -1,6 +1,6 @@
 /** The resource's side of fencing: rejects a holder that has lost its lock but does not know it yet. */
 import { CodedError } from '@quorate/core';
-import { checkName, checkWhole } from '../limits.ts';
+import { checkName, checkWhole } from '../format/limits.ts';
 
 /**
  * Protects an in-memory resource from stale lock holders, by remembering the highest fencing token that it

@@ -6,7 +6,7 @@ import { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { RenewedMap } from '../collections/renewed-map.ts';
-import type { GrantRows } from '../message.ts';
+import type { GrantRows } from '../format/message.ts';
 
 export class Grants {
   readonly #group: ServiceGroup;

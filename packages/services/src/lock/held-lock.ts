@@ -5,8 +5,8 @@ import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { Alarms } from '../client/alarms.ts';
 import { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
+import type { LockWish } from '../format/message.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
-import type { LockWish } from '../message.ts';
 import type { Lock } from './lock.ts';
 
 export interface Grant {

@@ -1,8 +1,8 @@
 /** The public types of locks, and the validation of a lock request. */
 import type { CallOptions } from '@quorate/consensus';
-import { checkName, checkWhole, invalid } from '../limits.ts';
-import type { LockSpace, LockWish } from '../message.ts';
-import { toStored } from '../value.ts';
+import { checkName, checkWhole, invalid } from '../format/limits.ts';
+import type { LockSpace, LockWish } from '../format/message.ts';
+import { toStored } from '../format/value.ts';
 
 /** A lock that has been granted. Release it with `release()` or `await using`. */
 export interface Lock extends AsyncDisposable {

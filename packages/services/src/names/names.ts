@@ -7,15 +7,15 @@ import { conditionsOf, type GuardOptions, warnOfUndefinedConditions } from '../c
 import { Lifetime, openingCall, optionNames } from '../client/lifetime.ts';
 import { pagesOf } from '../client/pages.ts';
 import { callOptionsOf, type ServiceGroup } from '../client/service-group.ts';
+import { checkFlag, checkWhole, invalid } from '../format/limits.ts';
+import { type Conditions, commandKind, type LockWish, type NodeRow, type Page } from '../format/message.ts';
+import { fromStored, type StoredValue, toStored } from '../format/value.ts';
 import type { LeaseOptions } from '../lease/lease.ts';
 import { LeaseKeeper, ttlMsOf } from '../lease/lease-keeper.ts';
-import { checkFlag, checkWhole, invalid } from '../limits.ts';
 import { type AcquireOptions, type Lock, wishOf } from '../lock/lock.ts';
 import { LockRequests } from '../lock/lock-requests.ts';
-import { type Conditions, commandKind, type LockWish, type NodeRow, type Page } from '../message.ts';
 import { isSharded, openRoot } from '../shard/layout.ts';
 import { checkPath, lastNameOf, rootPath } from '../state/path.ts';
-import { fromStored, type StoredValue, toStored } from '../value.ts';
 import type { Subscription } from '../watch/subscription.ts';
 import { type NameEvent, watchName } from './watch-name.ts';
 

@@ -1,8 +1,8 @@
 /** The events of one path, together with those of the session. */
 import type { CallOptions } from '@quorate/consensus';
 import type { Lifetime } from '../client/lifetime.ts';
+import type { ChangeRow, Position } from '../format/message.ts';
 import type { LeaseKeeper, LeaseState } from '../lease/lease-keeper.ts';
-import type { ChangeRow, Position } from '../message.ts';
 import { prefixOf } from '../state/path.ts';
 import { follow } from '../watch/follow.ts';
 import { type Feed, type Subscription, subscribe } from '../watch/subscription.ts';

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { type Random, seededRandom } from '@quorate/core';
 import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
-import { checkName, checkWhole, invalid } from '../limits.ts';
+import { checkName, checkWhole, invalid } from '../format/limits.ts';
 import { HashRing } from './hash-ring.ts';
 import { checkNodes } from './node-list.ts';
 

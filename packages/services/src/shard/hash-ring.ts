@@ -1,7 +1,7 @@
 /** Consistent hashing [Karger]: a key belongs to the node that has the next point on a circle. */
 import { CodedError } from '@quorate/core';
 import { warnOfSurplus, warnOfUnknown, warnOnce } from '@quorate/core/internal';
-import { checkName, checkWhole, invalid } from '../limits.ts';
+import { checkName, checkWhole, invalid } from '../format/limits.ts';
 import { pointCount, positionOfKey, positionsOfNode } from './ketama.ts';
 import { checkNodes } from './node-list.ts';
 

@@ -1,6 +1,6 @@
 /** Jump consistent hash [JumpHash], which spreads keys evenly without keeping any state. */
 import { hash } from 'node:crypto';
-import { checkName, checkWhole, invalid } from '../limits.ts';
+import { checkName, checkWhole, invalid } from '../format/limits.ts';
 
 /** The halves of 2,862,933,555,777,941,757, the multiplier of the paper's linear congruential generator. */
 const multiplierHigh = 0x27bb2ee6;

@@ -1,5 +1,5 @@
 /** Merges the listings of several shards into one in key order. It holds less than two pages of each. */
-import type { EntryRow, Page } from '../message.ts';
+import type { EntryRow, Page } from '../format/message.ts';
 
 type KeyedRow = readonly [key: string, ...unknown[]];
 

@@ -1,5 +1,5 @@
 /** The check of a list of nodes among which keys or requests are spread. */
-import { checkName, invalid } from '../limits.ts';
+import { checkName, invalid } from '../format/limits.ts';
 
 /** @throws CodedError `ERR_OPTION_INVALID` */
 export function checkNodes(nodes: readonly string[], countMin: 0 | 1): void {

@@ -1,7 +1,7 @@
 /** Rendezvous hashing [Rendezvous]: a key belongs to the node with the highest score for it. */
 import { hash } from 'node:crypto';
 import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
-import { checkName } from '../limits.ts';
+import { checkName } from '../format/limits.ts';
 import { checkNodes } from './node-list.ts';
 
 /**

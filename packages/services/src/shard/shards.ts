@@ -4,7 +4,7 @@ import { environmentOf } from '@quorate/consensus/internal';
 import { hasCode } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
-import { commandKind } from '../message.ts';
+import { commandKind } from '../format/message.ts';
 import { historyLimitsOf } from '../state/history.ts';
 import { fixLayout, type LayoutOptions } from './layout.ts';
 import { PlacementPlan } from './placement.ts';

@@ -1,6 +1,6 @@
 /** How much of a job goes into one command or answer. */
-import type { News } from '../job-messages.ts';
-import { bytesOf, type StoredValue } from '../value.ts';
+import type { News } from '../format/job-messages.ts';
+import { bytesOf, type StoredValue } from '../format/value.ts';
 
 export const batchBytesMax = 2 ** 20;
 /** Counted for each item, so that small ones are bounded in number too: a command holds the thread of its nodes. */

@@ -1,5 +1,5 @@
 /** Decides when the first request in a lock's queue is granted. Later ones wait for it, so no reader overtakes a writer. */
-import type { LockWish } from '../message.ts';
+import type { LockWish } from '../format/message.ts';
 
 type Wanted = Pick<LockWish, 'mode' | 'count'>;
 

@@ -1,7 +1,7 @@
 /** Consecutive changes of a history, in columns: an object for each would keep the garbage collector busy. */
 import { SortedMap } from '@quorate/consensus';
-import type { ChangeRow } from '../message.ts';
-import type { StoredValue } from '../value.ts';
+import type { ChangeRow } from '../format/message.ts';
+import type { StoredValue } from '../format/value.ts';
 import { ValueColumn } from './value-column.ts';
 
 const changesMax = 1_024;

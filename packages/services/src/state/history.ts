@@ -13,8 +13,8 @@ import {
   type Refusal,
   refusal,
   type Selector,
-} from '../message.ts';
-import { type StoredValue, sizeOf } from '../value.ts';
+} from '../format/message.ts';
+import { type StoredValue, sizeOf } from '../format/value.ts';
 import { HistorySegment } from './history-segment.ts';
 import type { MachineContext } from './machine-context.ts';
 import { PrefixFloors } from './prefix-floors.ts';

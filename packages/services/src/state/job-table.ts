@@ -7,10 +7,10 @@
 import { NotYet } from '@quorate/consensus';
 import { wallSkewMsMax } from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
-import { isTrace } from '../carried-trace.ts';
 import { chained } from '../collections/lazy-rows.ts';
 import { RankedSet } from '../collections/ranked-set.ts';
 import { SavedMap } from '../collections/saved-map.ts';
+import { isTrace } from '../format/carried-trace.ts';
 import {
   type Assignment,
   type Failure,
@@ -22,9 +22,9 @@ import {
   type Report,
   type Taken,
   withHistory,
-} from '../job-messages.ts';
-import { type Refusal, refusal } from '../message.ts';
-import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
+} from '../format/job-messages.ts';
+import { type Refusal, refusal } from '../format/message.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../format/value.ts';
 import { firstBatch, stepsMax } from './batch.ts';
 import { Deadlines } from './deadlines.ts';
 import { Job, type JobRecord, type JobRow, type Task } from './job.ts';

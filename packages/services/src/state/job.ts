@@ -1,7 +1,7 @@
 /** One job in the replicated state: its unfinished tasks, and the events that its caller has not read. */
 import { SortedMap } from '@quorate/consensus';
-import type { Failure, JobEvent, JobTerms } from '../job-messages.ts';
-import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
+import type { Failure, JobEvent, JobTerms } from '../format/job-messages.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../format/value.ts';
 import { firstBatch } from './batch.ts';
 
 /** Its fields are a stored format. */

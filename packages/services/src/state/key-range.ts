@@ -1,5 +1,5 @@
 /** The keys under a prefix as a range of a sorted map. */
-import type { ReadRange } from '../message.ts';
+import type { ReadRange } from '../format/message.ts';
 
 /** `from` is included, and `to` is not. */
 export type Bounds = readonly [from: string, to: string | undefined];

@@ -1,6 +1,6 @@
 /** The leases in the replicated state, each with its deadline in lease time. */
 import { SortedMap } from '@quorate/consensus';
-import { type Refusal, refusal } from '../message.ts';
+import { type Refusal, refusal } from '../format/message.ts';
 import { Deadlines } from './deadlines.ts';
 import type { MachineContext } from './machine-context.ts';
 

@@ -1,8 +1,8 @@
 /** What the lock table keeps of a lock, of a request, and of the requests of a lease. */
 import { type Link, LinkedList } from '../collections/linked-list.ts';
 import type { RenewedMap } from '../collections/renewed-map.ts';
-import type { HolderRow, ListedLockRow, LockSpace, LockWish, Page } from '../message.ts';
-import { sizeOf } from '../value.ts';
+import type { HolderRow, ListedLockRow, LockSpace, LockWish, Page } from '../format/message.ts';
+import { sizeOf } from '../format/value.ts';
 import type { UsedNumbers } from './used-numbers.ts';
 
 export interface LockRequest {

@@ -18,8 +18,8 @@ import {
   type Page,
   type Refusal,
   refusal,
-} from '../message.ts';
-import { ownCopyOf } from '../value.ts';
+} from '../format/message.ts';
+import { ownCopyOf } from '../format/value.ts';
 import { Deadlines } from './deadlines.ts';
 import { RollCall } from './fairness/roll-call.ts';
 import { mayJoinHolders } from './grant-rule.ts';

@@ -16,8 +16,8 @@ import {
   type TransactionId,
   type Unfinished,
   type Write,
-} from '../message.ts';
-import { ownCopyOf } from '../value.ts';
+} from '../format/message.ts';
+import { ownCopyOf } from '../format/value.ts';
 import { Claims } from './fairness/claims.ts';
 import { type Access, KeyLocks } from './key-locks.ts';
 import { type Bounds, boundsOf, boundsOfRead } from './key-range.ts';

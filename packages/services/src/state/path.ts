@@ -1,5 +1,5 @@
 /** Paths of the name service: absolute, and in one spelling only. */
-import { checkName, invalid } from '../limits.ts';
+import { checkName, invalid } from '../format/limits.ts';
 
 export const rootPath = '/';
 

@@ -5,7 +5,7 @@
  * It is no part of the replicated state, and changes no result of a command. A replica that does not know a prefix takes the
  * floor of the whole history.
  */
-import type { Selector } from '../message.ts';
+import type { Selector } from '../format/message.ts';
 
 interface Watched {
   floor: number;

@@ -1,7 +1,7 @@
 /** The transactions that a shard has prepared: by their id, and in the order in which they become overdue. */
 import { type Link, LinkedList } from '../collections/linked-list.ts';
 import { RenewedMap } from '../collections/renewed-map.ts';
-import type { TransactionId } from '../message.ts';
+import type { TransactionId } from '../format/message.ts';
 import type { Access } from './key-locks.ts';
 
 /** Its fields are a stored format. */

@@ -3,7 +3,7 @@
  * prefix under which many write, may never be free. For a short time after a call has run into them, no new ones are granted.
  */
 
-import { type Refusal, refusal } from '../message.ts';
+import { type Refusal, refusal } from '../format/message.ts';
 import type { Access } from './key-locks.ts';
 import type { MachineContext } from './machine-context.ts';
 

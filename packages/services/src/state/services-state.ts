@@ -6,8 +6,8 @@
 import { restoreTables, snapshotTables, type WakeContext } from '@quorate/consensus';
 import type { HistoryBudget, WallStamp } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
-import { BatchReader, resultInBatch } from '../command-batch.ts';
-import { type Failure, failureOf, type Put } from '../job-messages.ts';
+import { BatchReader, resultInBatch } from '../format/command-batch.ts';
+import { type Failure, failureOf, type Put } from '../format/job-messages.ts';
 import {
   type ChangeRow,
   type Command,
@@ -26,7 +26,7 @@ import {
   type SmallFileWritten,
   unsharded,
   type Write,
-} from '../message.ts';
+} from '../format/message.ts';
 import type { ClaimRow } from './fairness/claims.ts';
 import type { RollCallRow } from './fairness/roll-call.ts';
 import {

@@ -1,7 +1,7 @@
 /** Entries in the order of their keys, as replicated state, and which of them go with a lease or expire. */
 import { SortedMap } from '@quorate/consensus';
-import type { EntryRow, Page, ReadRange, Write } from '../message.ts';
-import { ownCopyOf, type StoredValue, sizeOf } from '../value.ts';
+import type { EntryRow, Page, ReadRange, Write } from '../format/message.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../format/value.ts';
 import { type Bounds, boundsOf, boundsOfRead } from './key-range.ts';
 import { ExpiringEntry, ExpiryIndex } from './keys/expiry-index.ts';
 import { PackedEntry, packedBytesMax } from './keys/packed-entry.ts';

@@ -3,8 +3,8 @@
  * and a history of events.
  */
 
-import { type Conditions, type NodeRow, type Page, type Refusal, refusal } from '../message.ts';
-import type { StoredValue } from '../value.ts';
+import { type Conditions, type NodeRow, type Page, type Refusal, refusal } from '../format/message.ts';
+import type { StoredValue } from '../format/value.ts';
 import type { History } from './history.ts';
 import { boundsOf } from './key-range.ts';
 import type { NameLockListener } from './lock-table.ts';

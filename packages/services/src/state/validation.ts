@@ -2,7 +2,7 @@
  * Whether what a client has read still holds. If all reads of a transaction hold when its writes are applied, it is as if
  * all of it had happened at that moment.
  */
-import { type ReadRange, type ReadSet, type Refusal, refusal } from '../message.ts';
+import { type ReadRange, type ReadSet, type Refusal, refusal } from '../format/message.ts';
 import type { Store } from './store.ts';
 
 /** Undefined if the key has the expected revision, or none is expected. */

@@ -7,7 +7,7 @@
 import { CodedError, hasCode } from '@quorate/core';
 import type { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
-import { type Claimant, type Conditions, commandKind, type TransactionId } from '../message.ts';
+import { type Claimant, type Conditions, commandKind, type TransactionId } from '../format/message.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Access } from '../state/key-locks.ts';
 import { overdueAfterMs } from '../state/participant.ts';

@@ -1,6 +1,6 @@
 /** Validates reads whose keys may have expired since, and finds out which of them have. */
 import type { Call } from '../client/call.ts';
-import { type Conditions, noConditions, type ReadSet, type TransactionId } from '../message.ts';
+import { type Conditions, noConditions, type ReadSet, type TransactionId } from '../format/message.ts';
 import type { Shards } from '../shard/shards.ts';
 import { Coordinator, type ShardAccess } from './coordinator.ts';
 import type { Recovery } from './recovery.ts';

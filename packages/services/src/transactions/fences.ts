@@ -8,7 +8,7 @@
  * ones before it uses the lock. The root group aborts an overdue transaction with a fence.
  */
 import type { Call } from '../client/call.ts';
-import { noConditions, type Unfinished } from '../message.ts';
+import { noConditions, type Unfinished } from '../format/message.ts';
 import { rootShard, type Shards } from '../shard/shards.ts';
 import { Recovery } from './recovery.ts';
 

@@ -5,7 +5,7 @@
 import type { Abortable, Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
 import type { Link } from '../collections/linked-list.ts';
-import type { EntryRow, Query } from '../message.ts';
+import type { EntryRow, Query } from '../format/message.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Recovery } from './recovery.ts';
 

@@ -6,7 +6,7 @@ import type { Random, Timer } from '@quorate/core';
 import { type Call, endlessMs } from '../client/call.ts';
 import { shareForReaders } from '../client/claimed.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import { type Claimant, commandKind, type Footprint, firstReaderNumber } from '../message.ts';
+import { type Claimant, commandKind, type Footprint, firstReaderNumber } from '../format/message.ts';
 import type { Shards } from '../shard/shards.ts';
 import { claimLastsMs } from '../state/fairness/claims.ts';
 import type { ShardAccess } from './coordinator.ts';

@@ -4,8 +4,14 @@
  */
 import type { Random } from '@quorate/core';
 import type { Call } from '../client/call.ts';
-import { type Conditions, commandKind, type Decision, noConditions, type TransactionId } from '../message.ts';
-import type { JobEffects } from '../queue-messages.ts';
+import {
+  type Conditions,
+  commandKind,
+  type Decision,
+  noConditions,
+  type TransactionId,
+} from '../format/message.ts';
+import type { JobEffects } from '../format/queue-messages.ts';
 import { rootShard, type Shards } from '../shard/shards.ts';
 import { Coordinator, type ShardAccess } from './coordinator.ts';
 import { fenceOf, waitForFences } from './fences.ts';

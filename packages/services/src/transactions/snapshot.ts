@@ -2,7 +2,7 @@
  * What a transaction reads, as it was at one moment. It is taken by repeating the reads of a failed attempt without the app's
  * function, so writers are held back only for a few round trips, however slow that function is.
  */
-import type { EntryRow, Page } from '../message.ts';
+import type { EntryRow, Page } from '../format/message.ts';
 import type { ShardTimes } from './expiring-reads.ts';
 import type { Attempt, Read, Reader } from './transaction.ts';
 

@@ -8,7 +8,7 @@
 import { CodedError, hasCode } from '@quorate/core';
 import { eachOf, failureIn } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
-import type { ChangePage, Position, ReadSet, Selector } from '../message.ts';
+import type { ChangePage, Position, ReadSet, Selector } from '../format/message.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { ShardAccess } from './coordinator.ts';
 

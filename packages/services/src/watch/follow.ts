@@ -8,8 +8,8 @@ import {
   changeOverheadBytes,
   type HistoryName,
   type Selector,
-} from '../message.ts';
-import { type StoredValue, sizeOf } from '../value.ts';
+} from '../format/message.ts';
+import { type StoredValue, sizeOf } from '../format/value.ts';
 import { type Follower, SharedProgress } from './shared-progress.ts';
 import type { Feed } from './subscription.ts';
 

@@ -8,7 +8,7 @@
 import { Call } from '../client/call.ts';
 import { repeat } from '../client/repeat.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
-import type { ChangePage, HistoryName, Progress, Selector } from '../message.ts';
+import type { ChangePage, HistoryName, Progress, Selector } from '../format/message.ts';
 
 export interface Follower {
   readonly selector: Selector;

@@ -261,7 +261,7 @@ test('the table has a row for every kind of message, and for no other', () => {
     backup: kindsIn(`${format}/backup-message`, /readonly \['([\w-]+)'/g, 'type BackupRequest ='),
     blocks: kindsIn('services/src/files/block-message', keys, 'interface Exchanges'),
     available: kindsIn('services/src/available/message', keys, 'const requests ='),
-    workers: kindsIn('services/src/compute/worker-actor', /'([\w-]+)'/g, 'type WorkerMessage ='),
+    workers: kindsIn('services/src/jobs/worker-actor', /'([\w-]+)'/g, 'type WorkerMessage ='),
   };
   for (const [name, all] of Object.entries(kinds)) {
     const rows = table.flatMap(([kind]) => (kind.startsWith(`${name} `) ? kind.slice(name.length + 1) : []));

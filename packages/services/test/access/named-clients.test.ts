@@ -5,9 +5,9 @@ import { clientSecretOf, namedSecretOf } from '@quorate/core/internal';
 import { World } from '@quorate/simulation/internal';
 import { expect, test, vi } from 'vitest';
 import { ServiceGroup } from '../../src/client/service-group.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { AvailableKv, DurableActors, defineDurableActor, Files, Jobs, Kv, Locks } from '../../src/index.ts';
 import { builtInServices, simulatedWorkerModules } from '../../src/internal.ts';
-import { commandKind } from '../../src/message.ts';
 import { shardOf } from '../../src/shard/shard-of.ts';
 
 type Rights = Record<string, { read?: string[]; write?: string[] }>;

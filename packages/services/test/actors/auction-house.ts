@@ -1,7 +1,7 @@
 /** An auction as a durable actor, on a simulated cluster whose workers send its mails. */
 import type { GroupSource } from '@quorate/consensus';
 import { DurableActors, defineDurableActor, type Jobs } from '../../src/index.ts';
-import { type Circumstances, type SimulatedJobs, simulateJobs } from '../compute/simulated-jobs.ts';
+import { type Circumstances, type SimulatedJobs, simulateJobs } from '../jobs/simulated-jobs.ts';
 
 export const patient = { timeoutMs: 200_000 };
 

@@ -2,7 +2,7 @@
 import type { GroupSource } from '@quorate/consensus';
 import type { ActorCounts, ActorGroup, WaitingMessage } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor, type Jobs, type Reply } from '../../src/index.ts';
-import { type Circumstances, type SimulatedJobs, simulateJobs } from '../compute/simulated-jobs.ts';
+import { type Circumstances, type SimulatedJobs, simulateJobs } from '../jobs/simulated-jobs.ts';
 import { patient } from './auction-house.ts';
 
 /** It differs between any two runs of a handler, as a clock would. */

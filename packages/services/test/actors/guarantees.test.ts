@@ -4,11 +4,11 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Scheduler } from '../../src/actors/replicated/scheduler.ts';
 import { Turn } from '../../src/actors/replicated/turn.ts';
-import { QueueClient } from '../../src/compute/queue/queue-client.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { DurableActors, defineDurableActor, serviceStateMachines } from '../../src/index.ts';
-import { commandKind } from '../../src/message.ts';
-import { largeTuning } from '../compute/simulated-jobs.ts';
+import { QueueClient } from '../../src/jobs/queue/queue-client.ts';
 import { Hold, intercepted } from '../intercept.ts';
+import { largeTuning } from '../jobs/simulated-jobs.ts';
 import {
   type AuctionHouse,
   all,

@@ -4,10 +4,10 @@ import { wallTimeKey } from '@quorate/consensus/internal';
 import { expect, test } from 'vitest';
 import { actorCommandKind, type OutboxPage } from '../../src/actors/message.ts';
 import type { createMachine } from '../../src/actors/replicated/machine.ts';
-import { termsOf } from '../../src/compute/queue/queue-options.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { defineDurableActor } from '../../src/index.ts';
+import { termsOf } from '../../src/jobs/queue/queue-options.ts';
 import services from '../../src/machine.ts';
-import { commandKind } from '../../src/message.ts';
 import { auction } from './auction-house.ts';
 
 const entry = { position: 1, timeMs: 0, leaseTimeMs: 0, random: () => 0, notify: () => undefined };

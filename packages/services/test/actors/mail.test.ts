@@ -12,7 +12,7 @@ import {
 import { Mail } from '../../src/actors/replicated/mail.ts';
 import { loadMax, messageFrom, noLoad, repliesTo, rowOf } from '../../src/actors/replicated/message-queue.ts';
 import { TreeShelves } from '../../src/actors/replicated/pages/shelves.ts';
-import { fromStored } from '../../src/value.ts';
+import { fromStored } from '../../src/format/value.ts';
 
 const topics: unknown[] = [];
 const context = { leaseTimeMs: 0, notify: (topic: unknown) => void topics.push(topic) };

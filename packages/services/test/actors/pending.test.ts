@@ -1,7 +1,7 @@
 // @module-tag slow
 /** What an actor waits for, on a simulated cluster. */
 import { expect, test } from 'vitest';
-import { ActorInspector } from '../../src/actor-inspection/actor-inspector.ts';
+import { ActorInspector } from '../../src/inspection/actor-inspector.ts';
 import { patient } from './auction-house.ts';
 import { type Banks, simulateBanks } from './bank.ts';
 

@@ -10,11 +10,11 @@ import { readManifest } from '../../../consensus/src/cluster/maintenance/backup/
 import { Proposals } from '../../../consensus/src/replication/replica/proposals.ts';
 import { SnapshotChunks } from '../../../consensus/src/replication/state/state-bytes.ts';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
+import { commandKind } from '../../src/format/message.ts';
+import { fromStored } from '../../src/format/value.ts';
 import { Kv, serviceStateMachines, servicesGroupName } from '../../src/index.ts';
-import { commandKind } from '../../src/message.ts';
 import type { Prepared } from '../../src/state/prepared-table.ts';
 import type { StoreRow } from '../../src/state/store.ts';
-import { fromStored } from '../../src/value.ts';
 import { codeOf } from '../calm-cluster.ts';
 import { keepTransferring, openAccounts, total } from './bank.ts';
 

@@ -1,3 +1,4 @@
+// Stored fixtures name this path, so the file cannot move.
 /** A task for real threads that does what its input names. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /** Runs a test of the contract on a simulated cluster. */
 import { servicesGroupName } from '@quorate/services';
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 import counting, { countsOfLeader, openServicesGroup } from './counting-machine.ts';
 import {
   type ContractTest,

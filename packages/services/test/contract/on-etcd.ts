@@ -6,7 +6,7 @@ import {
   simulateInstances,
   usualEtcdFaults,
 } from '@quorate/simulation/internal';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 import counting, { openServicesGroup } from './counting-machine.ts';
 import { type ContractTest, patient, type TestClient, type TestCluster } from './test-cluster.ts';
 

@@ -4,7 +4,7 @@ import { clockRateRatioMax, NotYet } from '@quorate/consensus';
 import { CodedError, type Timer } from '@quorate/core';
 import { stampsByWallClock } from '../../../simulation/test/guards/lease-time.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 import type { LockTable } from '../../src/state/lock-table.ts';
 import { openServicesGroup } from './counting-machine.ts';
 import * as keys from './keys.ts';

@@ -1,6 +1,6 @@
 /** The bugs for the tests of starvation. */
 import { method } from '../../../simulation/test/guards/removal.ts';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { inBoth } from './planted-set-bugs.ts';
 import { doesNothing, type PlantedBug } from './planting.ts';
 import * as starvation from './starvation.ts';

@@ -1,6 +1,6 @@
 /** What a planted bug is, and the replacements that several of them share. */
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
-import type { ReadSet, Write } from '../../src/message.ts';
+import type { ReadSet, Write } from '../../src/format/message.ts';
 import type { ShardAccess } from '../../src/transactions/coordinator.ts';
 import type { ContractTest, TestCluster } from './test-cluster.ts';
 

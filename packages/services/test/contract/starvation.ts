@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { Kv, Locks, type Transaction } from '@quorate/services';
 import { expect } from 'vitest';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { Hold, intercepted } from '../intercept.ts';
 import { onShards } from './layouts.ts';
 import { begun, range, sleep, within } from './steps.ts';

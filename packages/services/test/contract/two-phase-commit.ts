@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { Kv } from '@quorate/services';
 import { expect } from 'vitest';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { Hold, intercepted, keyIn } from '../intercept.ts';
 import { begun, next, outcomeOf, range, sleep, whileCutOff, within } from './steps.ts';
 import { type ContractTest, patient, type TestCluster } from './test-cluster.ts';

@@ -1,6 +1,7 @@
 /** An entry that cannot be read fails only those who use its value. */
 import { simulateCluster } from '@quorate/simulation';
 import { expect, test } from 'vitest';
+import { commandKind, noConditions } from '../../src/format/message.ts';
 import {
   DurableActors,
   defineDurableActor,
@@ -8,7 +9,6 @@ import {
   serviceStateMachines,
   servicesGroupName,
 } from '../../src/index.ts';
-import { commandKind, noConditions } from '../../src/message.ts';
 import { take } from '../calm-cluster.ts';
 
 const patient = { timeoutMs: 30_000 };

@@ -1,8 +1,8 @@
 // @module-tag slow
 /** An append that is acknowledged keeps its own bytes, and endangers none that the file had. */
 import { expect, test } from 'vitest';
+import { commandKind } from '../../src/format/message.ts';
 import { Files } from '../../src/index.ts';
-import { commandKind } from '../../src/message.ts';
 import { codeOf } from '../calm-cluster.ts';
 import { blockNamesOf, copiesOn, observed } from './files-cluster.ts';
 import { withFiles } from './in-simulation.ts';

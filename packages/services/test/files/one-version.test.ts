@@ -3,8 +3,8 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { FileTree } from '../../src/files/file-tree.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { Files } from '../../src/index.ts';
-import { commandKind } from '../../src/message.ts';
 import { codeOf, take } from '../calm-cluster.ts';
 import { blockBytes, observed } from './files-cluster.ts';
 import { runInSimulation } from './in-simulation.ts';

@@ -1,8 +1,8 @@
 // @module-tag slow
 /** For how long a client remembers a lease that it no longer renews. `close()` revokes all that it remembers. */
 import { expect, test } from 'vitest';
+import { commandKind } from '../../src/format/message.ts';
 import { Kv } from '../../src/index.ts';
-import { commandKind } from '../../src/message.ts';
 import { codeOf, onCalmCluster } from '../calm-cluster.ts';
 import { intercepted } from '../intercept.ts';
 

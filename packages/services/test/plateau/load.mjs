@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Cluster } from '@quorate/consensus';
 import { Database } from '@quorate/consensus/sql';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
-import { commandKind } from '../../dist/message.js';
+import { commandKind } from '../../dist/format/message.js';
 import room, { keptLines } from './room.mjs';
 import visitor from './visitor.mjs';
 

@@ -1,6 +1,6 @@
 /** Cron schedules on the two days on which clocks change. */
 import { expect, test } from 'vitest';
-import { ambiguityOf, nextTickOf } from '../../src/compute/queue/cron.ts';
+import { ambiguityOf, nextTickOf } from '../../src/jobs/queue/cron.ts';
 
 function ticksOf(cron: string, from: string, count: number): string[] {
   const ticks: string[] = [];

@@ -4,8 +4,8 @@ import { provideEnvironment } from '@quorate/consensus/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { defineTask, Kv, NonRetryableError } from '../../src/index.ts';
 import { codeOf } from '../calm-cluster.ts';
-import { type SimulatedJobs, simulateJobs } from '../compute/simulated-jobs.ts';
 import { withFiles } from '../files/in-simulation.ts';
+import { type SimulatedJobs, simulateJobs } from '../jobs/simulated-jobs.ts';
 
 function calmTest(name: string, run: (simulated: SimulatedJobs) => Promise<void>): void {
   test(name, () => simulateJobs({ seed: 1, faults: false }, run));

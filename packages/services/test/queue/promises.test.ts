@@ -7,10 +7,10 @@ import { algorithms } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
-import { commandKind } from '../../src/message.ts';
-import type { JobsTest } from '../compute/promises.ts';
-import { simulateJobs } from '../compute/simulated-jobs.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { seedsOf } from '../contract/steps.ts';
+import type { JobsTest } from '../jobs/promises.ts';
+import { simulateJobs } from '../jobs/simulated-jobs.ts';
 import * as promises from './promises.ts';
 
 const state = 'services/src/state/queue';
@@ -21,7 +21,7 @@ const createsBeforeCommit = method(
 );
 
 const enqueuesAtOnce = method(
-  'services/src/compute/queue/queue-client.ts#QueueClient#enqueue',
+  'services/src/jobs/queue/queue-client.ts#QueueClient#enqueue',
   (enqueue) => (self, task, input) => enqueue.call(self, task, input, { timeoutMs: 120_000 }),
 );
 

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { Kv, type KvOptions, servicesGroupName } from '../../src/index.ts';
 import { take } from '../calm-cluster.ts';
-import type { JobsTest } from '../compute/promises.ts';
-import type { SimulatedJobs } from '../compute/simulated-jobs.ts';
 import { begun, outcomeOf, range } from '../contract/steps.ts';
 import { chaos, patient } from '../contract/test-cluster.ts';
+import type { JobsTest } from '../jobs/promises.ts';
+import type { SimulatedJobs } from '../jobs/simulated-jobs.ts';
 
 /** Nothing becomes due while the wall clocks disagree, so these stay right. */
 const underFaults = {

@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
-import type { News, Report, Taken } from '../../src/job-messages.ts';
-import { failureOf } from '../../src/job-messages.ts';
-import { type Command, commandKind } from '../../src/message.ts';
-import { awaitedMark, type JobOrder, type QueueTerms } from '../../src/queue-messages.ts';
+import type { News, Report, Taken } from '../../src/format/job-messages.ts';
+import { failureOf } from '../../src/format/job-messages.ts';
+import { type Command, commandKind } from '../../src/format/message.ts';
+import { awaitedMark, type JobOrder, type QueueTerms } from '../../src/format/queue-messages.ts';
 import { defaultHistoryLimits } from '../../src/state/history.ts';
 import { MachineContext } from '../../src/state/machine-context.ts';
 import { pack, unpack } from '../../src/state/queue/packed-job.ts';

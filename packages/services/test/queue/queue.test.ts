@@ -1,11 +1,11 @@
 // @module-tag slow
 /** What each call of job queues does, on a simulated cluster without faults of its own. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import * as cron from '../../src/compute/queue/cron.ts';
 import { Kv, Locks, NonRetryableError, servicesGroupName } from '../../src/index.ts';
+import * as cron from '../../src/jobs/queue/cron.ts';
 import { codeOf, take } from '../calm-cluster.ts';
-import { largeTuning, type SimulatedJobs, simulateJobs } from '../compute/simulated-jobs.ts';
 import { range } from '../contract/steps.ts';
+import { largeTuning, type SimulatedJobs, simulateJobs } from '../jobs/simulated-jobs.ts';
 
 function calmTest(name: string, run: (simulated: SimulatedJobs) => Promise<void>): void {
   test(name, () => simulateJobs({ seed: 1, faults: false, tuning: largeTuning }, run));

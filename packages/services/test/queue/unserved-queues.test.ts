@@ -3,7 +3,7 @@
 import type { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { Jobs } from '../../src/index.ts';
-import { inWorld, taskUrl, withTask } from '../compute/jobs-in-a-world.ts';
+import { inWorld, taskUrl, withTask } from '../jobs/jobs-in-a-world.ts';
 
 const metricsOf = async (cluster: Cluster) =>
   (await cluster.prometheus()).match(/(?<=^quorate_jobs_without_worker).*/gm);

@@ -5,7 +5,7 @@ import { simulateCluster } from '@quorate/simulation';
 import { expect, test } from 'vitest';
 import { Kv, servicesGroupName } from '../../src/index.ts';
 import { take } from '../calm-cluster.ts';
-import { largeTuning, simulateJobs } from '../compute/simulated-jobs.ts';
+import { largeTuning, simulateJobs } from '../jobs/simulated-jobs.ts';
 
 const dayMs = 86_400_000;
 const options = { seed: 1, faults: false, tuning: largeTuning } as const;

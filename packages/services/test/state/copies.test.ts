@@ -9,8 +9,8 @@ import { encodeBatch, encodeOpen, encodeStop } from '../../../consensus/src/form
 import type { Entry } from '../../../consensus/src/protocols/protocol.ts';
 import { ReplicatedState } from '../../../consensus/src/replication/state/replicated-state.ts';
 import { firstEpoch } from '../../../consensus/test/replication/replica/first-epoch.ts';
+import { commandKind } from '../../src/format/message.ts';
 import services, { verifiedServices } from '../../src/machine.ts';
-import { commandKind } from '../../src/message.ts';
 import { ServicesState } from '../../src/state/services-state.ts';
 
 setFlagsFromString('--expose-gc');

@@ -1,7 +1,7 @@
 /** Expiring keys in the state of one replica. */
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { type Command, commandKind, type EntryRow, type Page, type Write } from '../../src/message.ts';
+import { type Command, commandKind, type EntryRow, type Page, type Write } from '../../src/format/message.ts';
 import { defaultHistoryLimits } from '../../src/state/history.ts';
 import { ServicesState } from '../../src/state/services-state.ts';
 

@@ -1,7 +1,7 @@
 /** Claims and roll calls in the replicated state, and in its snapshots. */
 import { describe, expect, test } from 'vitest';
+import { type Command, commandKind } from '../../src/format/message.ts';
 import { wishOf } from '../../src/lock/lock.ts';
-import { type Command, commandKind } from '../../src/message.ts';
 import type { ServicesState } from '../../src/state/services-state.ts';
 import { newState } from '../random-commands.ts';
 

@@ -1,6 +1,6 @@
 /** What the replicated state keeps of jobs, and for how long. */
 import { expect, test } from 'vitest';
-import { modulePathOf, moduleUrlOf } from '../../src/compute/module-path.ts';
+import { modulePathOf, moduleUrlOf } from '../../src/jobs/module-path.ts';
 import { JobTable } from '../../src/state/job-table.ts';
 import { MachineContext } from '../../src/state/machine-context.ts';
 

@@ -1,8 +1,8 @@
 /** The rules that version 7 has changed, beside those of version 6, which replays still follow. */
 import { describe, expect, test } from 'vitest';
-import type { Report, Taken } from '../../src/job-messages.ts';
-import { type Command, commandKind } from '../../src/message.ts';
-import type { JobView } from '../../src/queue-messages.ts';
+import type { Report, Taken } from '../../src/format/job-messages.ts';
+import { type Command, commandKind } from '../../src/format/message.ts';
+import type { JobView } from '../../src/format/queue-messages.ts';
 import { defaultHistoryLimits } from '../../src/state/history.ts';
 import { ServicesState } from '../../src/state/services-state.ts';
 

@@ -6,8 +6,8 @@ import type { Entry } from '../../../consensus/src/protocols/protocol.ts';
 import { ReplicatedState } from '../../../consensus/src/replication/state/replicated-state.ts';
 import { firstEpoch } from '../../../consensus/test/replication/replica/first-epoch.ts';
 import { keeperOf } from '../../../consensus/test/replication/replica/keeper-of.ts';
+import { commandKind } from '../../src/format/message.ts';
 import services from '../../src/machine.ts';
-import { commandKind } from '../../src/message.ts';
 
 const long = 'x'.repeat(2 ** 19);
 

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { builtInKey } from '../../../consensus/src/replication/state/built-in.ts';
 import { takeSnapshotOf } from '../../../consensus/src/replication/state/state-bytes.ts';
 import { SavedMap } from '../../src/collections/saved-map.ts';
+import { type Command, commandKind } from '../../src/format/message.ts';
+import type { QueueTerms } from '../../src/format/queue-messages.ts';
+import { toStored } from '../../src/format/value.ts';
 import { wishOf } from '../../src/lock/lock.ts';
-import { type Command, commandKind } from '../../src/message.ts';
-import type { QueueTerms } from '../../src/queue-messages.ts';
 import type { ServicesState } from '../../src/state/services-state.ts';
-import { toStored } from '../../src/value.ts';
 import { newState, runRandomCommands, runRandomJobCommands } from '../random-commands.ts';
 
 const entry = { leaseTimeMs: 0, notify: () => undefined };

@@ -7,12 +7,12 @@ import { expect, test } from 'vitest';
 import { fuzzRandom, misshapen, mutations, oddTypedValues } from '../../../core/test/wire/fuzzing.ts';
 import { type ActorQuery, actorCommandKind as actorKind } from '../../src/actors/message.ts';
 import type { ActorMachine } from '../../src/actors/replicated/machine.ts';
-import { writeCommand } from '../../src/command-batch.ts';
+import { writeCommand } from '../../src/format/command-batch.ts';
+import { failureOf } from '../../src/format/job-messages.ts';
+import { type Command, commandKind as kind, type Query } from '../../src/format/message.ts';
+import { callVersions } from '../../src/format/versions.ts';
 import { defineDurableActor } from '../../src/index.ts';
-import { failureOf } from '../../src/job-messages.ts';
 import { verifiedServices } from '../../src/machine.ts';
-import { type Command, commandKind as kind, type Query } from '../../src/message.ts';
-import { callVersions } from '../../src/versions.ts';
 import { account } from '../actors/bank.ts';
 
 /** Runs entries on one state machine, as a replica would. */

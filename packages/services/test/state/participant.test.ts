@@ -11,7 +11,7 @@ import {
   type ReadSet,
   type TransactionId,
   type Write,
-} from '../../src/message.ts';
+} from '../../src/format/message.ts';
 import { newState } from '../random-commands.ts';
 
 /** Every result, with the state after it. */

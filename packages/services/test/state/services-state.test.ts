@@ -3,8 +3,8 @@
 import { createHash } from 'node:crypto';
 import { snapshotTables } from '@quorate/consensus';
 import { expect, test } from 'vitest';
+import { type ChangePage, commandKind } from '../../src/format/message.ts';
 import { wishOf } from '../../src/lock/lock.ts';
-import { type ChangePage, commandKind } from '../../src/message.ts';
 import { defaultHistoryLimits } from '../../src/state/history.ts';
 import { ServicesState } from '../../src/state/services-state.ts';
 import { newState, runRandomCommands, runRandomJobCommands } from '../random-commands.ts';

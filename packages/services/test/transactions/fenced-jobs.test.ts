@@ -1,11 +1,11 @@
 // @module-tag slow
 /** A holder that pauses between the check of its lock and the decision that creates its jobs. */
 import { expect, test } from 'vitest';
+import { commandKind } from '../../src/format/message.ts';
 import { Kv, Locks } from '../../src/index.ts';
-import { commandKind } from '../../src/message.ts';
 import { codeOf, take } from '../calm-cluster.ts';
-import { largeTuning, simulateJobs } from '../compute/simulated-jobs.ts';
 import { Hold, intercepted } from '../intercept.ts';
+import { largeTuning, simulateJobs } from '../jobs/simulated-jobs.ts';
 
 test.each(['a long pause', 'acquire', 'tryAcquire', 'a queued acquire'] as const)(
   'no job is enqueued under a lost lock after %s',

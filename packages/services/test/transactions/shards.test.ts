@@ -2,8 +2,8 @@
 /** Leases and recovery of transactions over several shards. */
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { expect, test } from 'vitest';
+import { commandKind, type Unfinished } from '../../src/format/message.ts';
 import { Kv, serviceStateMachines, servicesGroupName } from '../../src/index.ts';
-import { commandKind, type Unfinished } from '../../src/message.ts';
 import { codeOf, take } from '../calm-cluster.ts';
 import { range } from '../contract/steps.ts';
 import { Hold, intercepted, keyIn } from '../intercept.ts';

@@ -7,7 +7,7 @@ import { Outcome } from '../../client/outcome.ts';
 import { SharedDeadline } from '../../client/shared-deadline.ts';
 import { type Link, LinkedList } from '../../collections/linked-list.ts';
 import { RenewedMap } from '../../collections/renewed-map.ts';
-import type { StoredValue } from '../../value.ts';
+import type { StoredValue } from '../../format/value.ts';
 import { type ActorGroup, type AnyCall, actorCommandKind, decoded, turnMs } from '../message.ts';
 import {
   callAgainMs,

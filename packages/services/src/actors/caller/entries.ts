@@ -5,7 +5,7 @@ import { CodedError } from '@quorate/core';
 import { type Call, endlessMs } from '../../client/call.ts';
 import { type Lifetime, optionNames } from '../../client/lifetime.ts';
 import { callOptionsOf } from '../../client/service-group.ts';
-import { checkFlag, checkWhole, invalid } from '../../limits.ts';
+import { checkFlag, checkWhole, invalid } from '../../format/limits.ts';
 import { type Feed, subscribe } from '../../watch/subscription.ts';
 import type { Bound } from '../collection.ts';
 import type { ActorGroup, ActorView, EntryPage } from '../message.ts';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { CallOptions } from '@quorate/consensus';
 import { type Clock, CodedError, decodeCopy, encodeWithin, hasCode } from '@quorate/core';
 import { pause, typedLimits } from '@quorate/core/internal';
-import { checkName, invalid } from '../../limits.ts';
+import { checkName, invalid } from '../../format/limits.ts';
 import {
   type ActorGroup,
   actorCommandKind,

@@ -1,5 +1,5 @@
 /** Reads what one actor waits for. */
-import { outboxNameOf } from '../../queue-messages.ts';
+import { outboxNameOf } from '../../format/queue-messages.ts';
 import {
   type ActorCounts,
   type ActorQuery,

@@ -1,6 +1,6 @@
 /** The parts of collections that {@link DurableActors.read} returns together with the state. */
 import { timeoutMsOf } from '@quorate/consensus/internal';
-import { checkFlag, checkWhole, invalid } from '../../limits.ts';
+import { checkFlag, checkWhole, invalid } from '../../format/limits.ts';
 import type { Bound } from '../collection.ts';
 import { type Handlers, lookUp } from '../handlers.ts';
 import { type ActorView, type SliceRange, slicesMax } from '../message.ts';

@@ -8,9 +8,9 @@ import { pause } from '@quorate/core/internal';
 import { Call } from '../../client/call.ts';
 import { repeat } from '../../client/repeat.ts';
 import { ServiceGroup, servicesGroupName } from '../../client/service-group.ts';
-import { JobWaits } from '../../compute/queue/job-waits.ts';
-import { infoOf } from '../../compute/queue/queue-client.ts';
-import { outboxNameOf } from '../../queue-messages.ts';
+import { outboxNameOf } from '../../format/queue-messages.ts';
+import { JobWaits } from '../../jobs/queue/job-waits.ts';
+import { infoOf } from '../../jobs/queue/queue-client.ts';
 import {
   type AwaitedPage,
   type Backlog,

@@ -1,7 +1,7 @@
 /** An entry while it is prepared: the actors as its turns have left them, and its size. Discarding it undoes everything. */
 import type { EffectSize } from '@quorate/consensus/internal';
-import { nextHop, traceBytes } from '../../carried-trace.ts';
-import { bytesOf, ownCopyOf } from '../../value.ts';
+import { nextHop, traceBytes } from '../../format/carried-trace.ts';
+import { bytesOf, ownCopyOf } from '../../format/value.ts';
 import { type AnyCall, type Message, runAgain, traceOfCall } from '../message.ts';
 import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
 import type { Defaults } from '../replicated/defaults.ts';

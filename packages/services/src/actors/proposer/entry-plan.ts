@@ -1,7 +1,7 @@
 /** Chooses the tasks of an entry for the handler thread. Those whose actor is in a slow turn have to wait. */
 import type { Proposing } from '@quorate/consensus/internal';
 import { encodeWithin } from '@quorate/core';
-import { bytesOf, sizeOf } from '../../value.ts';
+import { bytesOf, sizeOf } from '../../format/value.ts';
 import { describeHandler } from '../handlers.ts';
 import {
   type AnyCall,

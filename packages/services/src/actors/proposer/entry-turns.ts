@@ -1,8 +1,8 @@
 /** Commits the steps of the handler thread to the draft of an entry, and replaces each call by its outcome. */
 import type { Proposing } from '@quorate/consensus/internal';
 import { CodedError, encodableText, encodeValue, hasCode } from '@quorate/core';
+import { bytesOf, fromStored } from '../../format/value.ts';
 import type { WallTime } from '../../state/wall-time.ts';
-import { bytesOf, fromStored } from '../../value.ts';
 import { describeHandler } from '../handlers.ts';
 import {
   actorCommandKind,

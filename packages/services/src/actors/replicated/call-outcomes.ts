@@ -1,5 +1,5 @@
 /** What the caller of a logged call receives, once it is known which changes have counted. */
-import { fromStored, type StoredValue } from '../../value.ts';
+import { fromStored, type StoredValue } from '../../format/value.ts';
 import { runAgain } from '../message.ts';
 import type { LoggedCall, LoggedKeyedCall } from './effects.ts';
 import { firstResultOf, type KnownKeys } from './key-rules.ts';

@@ -2,7 +2,7 @@
 import { NotYet, type WakeContext } from '@quorate/consensus';
 import { builtInKey, type EffectUser, type WallTimeUser, wallTimeKey } from '@quorate/consensus/internal';
 import { integer, text } from '@quorate/core';
-import { withActor } from '../../carried-trace.ts';
+import { withActor } from '../../format/carried-trace.ts';
 import { nameSchema } from '../../state/queue/queued-job.ts';
 import type { Handlers } from '../handlers.ts';
 import {

@@ -1,7 +1,7 @@
 /** What handlers did, as an entry of the log carries it. This is a stored format: see `docs/design/durable-actors.md`. */
 import { decodeCopy, encodeWithin } from '@quorate/core';
 import { typedLimits } from '@quorate/core/internal';
-import type { StoredValue } from '../../value.ts';
+import type { StoredValue } from '../../format/value.ts';
 import type { actorCommandKind, MessageRow, OutboxJob, ReplyTo } from '../message.ts';
 import type { Actor } from './actor-table.ts';
 import type { DefaultRow } from './defaults.ts';

@@ -1,6 +1,7 @@
 /** Answers the queries of operators. They need no code of the app, and do not wait for due timers. */
+
+import { bytesOf } from '../../format/value.ts';
 import { batchBytesMax, firstBatch, itemBytes } from '../../state/batch.ts';
-import { bytesOf } from '../../value.ts';
 import type {
   ActorCounts,
   ActorQuery,

@@ -1,5 +1,5 @@
 /** What replicas decide about idempotency keys. A proposer may lag behind the log, so it has no say in either rule. */
-import type { StoredValue } from '../../value.ts';
+import type { StoredValue } from '../../format/value.ts';
 import { keyReused } from '../message.ts';
 import type { AddedKey, LoggedKeyedCall } from './effects.ts';
 import type { IdempotencyKeys } from './pages/idempotency-keys.ts';

@@ -6,8 +6,8 @@
  * each group, so couriers (`../courier.ts`) may repeat any step.
  */
 import { NotYet, type WakeContext } from '@quorate/consensus';
+import { bytesOf, ownCopyOf } from '../../format/value.ts';
 import { firstBatch } from '../../state/batch.ts';
-import { bytesOf, ownCopyOf } from '../../value.ts';
 import {
   type Hold,
   type Load,

@@ -1,7 +1,7 @@
 /** Messages between actors, and a queue of them that knows its size. */
 import { flag, integer, list, optional, text, tuple } from '@quorate/core';
+import { bytesOf, ownCopyOf, toStored } from '../../format/value.ts';
 import { nameSchema, valueSchema } from '../../state/queue/queued-job.ts';
-import { bytesOf, ownCopyOf, toStored } from '../../value.ts';
 import {
   type Load,
   type Message,

@@ -4,8 +4,8 @@
  */
 import { crc32 } from 'node:zlib';
 import { CodedError } from '@quorate/core';
+import { bytesOf, ownCopyOf } from '../../format/value.ts';
 import { firstBatch } from '../../state/batch.ts';
-import { bytesOf, ownCopyOf } from '../../value.ts';
 import type { Load, NumberedJob, OutboxJob, OutboxPage } from '../message.ts';
 import { type Followed, heapShelves, type Numbered, type Shelves } from './pages/shelves.ts';
 import { Traces } from './traces.ts';

@@ -6,8 +6,8 @@
  */
 import { type Brand, decodeCopy, messageOf, valueLimits } from '@quorate/core';
 import { declined, packBorrowed, typedLimits, withDictionaries, writePlain } from '@quorate/core/internal';
-import { invalid } from '../../limits.ts';
-import { valueBytesMax } from '../../value.ts';
+import { invalid } from '../../format/limits.ts';
+import { valueBytesMax } from '../../format/value.ts';
 
 export type PackedState = Brand<string, 'PackedState'>;
 

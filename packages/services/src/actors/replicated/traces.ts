@@ -3,7 +3,7 @@
  * result of a command may depend on them.
  */
 import { SortedMap } from '@quorate/consensus';
-import { isTrace } from '../../carried-trace.ts';
+import { isTrace } from '../../format/carried-trace.ts';
 import type { RowTraces } from '../message.ts';
 
 export const tracesMax = 20_000;

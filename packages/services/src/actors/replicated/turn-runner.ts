@@ -1,8 +1,8 @@
 /** Decides which handler of an actor runs when: its due timers always run before its next call or message. */
 import { messageOf } from '@quorate/core';
-import { checkName } from '../../limits.ts';
+import { checkName } from '../../format/limits.ts';
+import { fromStored, toStored } from '../../format/value.ts';
 import type { WallTime } from '../../state/wall-time.ts';
-import { fromStored, toStored } from '../../value.ts';
 import { type Handler, type HandlerKind, type Handlers, lookUp } from '../handlers.ts';
 import {
   AwaitedUpgrade,

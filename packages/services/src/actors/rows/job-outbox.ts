@@ -1,7 +1,7 @@
 /** Answers the relay and the delivery of outcomes (`../delivery/`) as a group does. What arrives together shares a statement. */
 import type { JobMoves, JobRow, JobsReading, RowHost, RowPollResult } from '@quorate/consensus/internal';
 import { onAbort } from '@quorate/core';
-import { withActor } from '../../carried-trace.ts';
+import { withActor } from '../../format/carried-trace.ts';
 import { firstBatch } from '../../state/batch.ts';
 import {
   type ActorCommand,

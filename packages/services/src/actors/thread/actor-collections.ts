@@ -1,6 +1,6 @@
 /** The collections of one actor in the handler thread, as the turns of one request have left them. */
 import { CodedError } from '@quorate/core';
-import { invalid } from '../../limits.ts';
+import { invalid } from '../../format/limits.ts';
 import { collectionsByName } from '../collection.ts';
 import { type Handlers, synchronousOnly } from '../handlers.ts';
 import { AwaitedUpgrade, runAgain } from '../message.ts';

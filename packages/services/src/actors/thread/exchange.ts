@@ -5,7 +5,7 @@
 import { carriedBy, shortMessageOf } from '@quorate/consensus/internal';
 import { CodedError, placeOf } from '@quorate/core';
 import { typedLimits } from '@quorate/core/internal';
-import type { StoredValue } from '../../value.ts';
+import type { StoredValue } from '../../format/value.ts';
 import { type Actor, noTimers, type PendingTimer } from '../replicated/actor-table.ts';
 import type { Defaults } from '../replicated/defaults.ts';
 import type { Failure } from '../replicated/effects.ts';

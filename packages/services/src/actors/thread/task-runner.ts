@@ -1,8 +1,8 @@
 /** Runs the handlers of one request on copies of their actors, and records what they did as steps. */
 import type { HandlerLink } from '@quorate/consensus/internal';
 import { decodeCopy, messageOf } from '@quorate/core';
+import { fromStored } from '../../format/value.ts';
 import { WallTime } from '../../state/wall-time.ts';
-import { fromStored } from '../../value.ts';
 import { describeLostDictionary } from '../dictionaries.ts';
 import { describeHandler, type Handler, type HandlerKind, type Handlers, type Reply } from '../handlers.ts';
 import { decoded, messageKind, runAgain } from '../message.ts';

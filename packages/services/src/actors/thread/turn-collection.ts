@@ -1,5 +1,5 @@
 /** One collection as a handler sees it. Its changes stay in a layer of their own, so a turn that fails leaves nothing to undo. */
-import { checkWhole, invalid } from '../../limits.ts';
+import { checkWhole, invalid } from '../../format/limits.ts';
 import type { Collection } from '../collection.ts';
 import { packState, unpackState } from '../replicated/packed-state.ts';
 import {

@@ -3,7 +3,7 @@ import type { HandOver } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { pause, whenAborted } from '@quorate/core/internal';
 import { Call } from '../../client/call.ts';
-import { commandKind } from '../../message.ts';
+import { commandKind } from '../../format/message.ts';
 import { namedPaths, problemOf } from '../check-report.ts';
 import { forEachAtOnce } from '../loops.ts';
 import { SmallFiles } from '../small-files.ts';

@@ -5,8 +5,8 @@
 import type { Call } from '../../client/call.ts';
 import { pagesOf } from '../../client/pages.ts';
 import type { ServiceGroup } from '../../client/service-group.ts';
-import type { ChangePage, EntryRow, Page, Position, Query } from '../../message.ts';
-import type { StoredValue } from '../../value.ts';
+import type { ChangePage, EntryRow, Page, Position, Query } from '../../format/message.ts';
+import type { StoredValue } from '../../format/value.ts';
 import type { OpenUploads } from '../block-message.ts';
 import { breaksFor } from '../loops.ts';
 import { blocksOf, decodeManifest, isSmallFile, keyPrefix, smallFileBytesMax } from '../manifest.ts';

@@ -14,7 +14,7 @@ import {
   type ReadSet,
   type Refusal,
   refusal,
-} from '../../message.ts';
+} from '../../format/message.ts';
 import type { MachineContext } from '../machine-context.ts';
 
 /** A claim that is not renewed lasts this long, in lease time. */

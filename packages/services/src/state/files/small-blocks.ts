@@ -9,7 +9,7 @@ import { SortedMap } from '@quorate/consensus';
 import { optionInvalid } from '@quorate/core';
 import { mapped } from '../../collections/lazy-rows.ts';
 import { SavedMap } from '../../collections/saved-map.ts';
-import { fromStored, ownCopyOf, type StoredValue } from '../../value.ts';
+import { fromStored, ownCopyOf, type StoredValue } from '../../format/value.ts';
 
 export type SmallBlockRow = readonly [name: string, bytes: Uint8Array];
 export type SmallBlockHolderRow = readonly [key: string, name: string];

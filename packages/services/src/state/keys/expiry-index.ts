@@ -5,7 +5,7 @@
  * The entries of one millisecond form a ring, so that a write moves an entry without a search and without allocating.
  */
 import { SortedMap } from '@quorate/consensus';
-import type { StoredValue } from '../../value.ts';
+import type { StoredValue } from '../../format/value.ts';
 import { packBytes, packedBytesMax, unpackBytes } from './packed-entry.ts';
 
 export class ExpiringEntry {

@@ -1,6 +1,6 @@
 /** The commands and queries for keys that came with version 2: expiry, increments, ranges and counts. */
 import { optionInvalid } from '@quorate/core';
-import { ttlMsMax } from '../../limits.ts';
+import { ttlMsMax } from '../../format/limits.ts';
 import {
   type EntryRow,
   type KeyScan,
@@ -10,8 +10,8 @@ import {
   type SharedPage,
   type Tally,
   type Write,
-} from '../../message.ts';
-import { type StoredValue, sizeOf } from '../../value.ts';
+} from '../../format/message.ts';
+import { type StoredValue, sizeOf } from '../../format/value.ts';
 import { boundsOf, boundsWithin } from '../key-range.ts';
 import type { MachineContext } from '../machine-context.ts';
 import type { Participant } from '../participant.ts';

@@ -1,6 +1,6 @@
 /** Answers the reads that transactions have made together. */
-import type { EntryColumns } from '../../message.ts';
-import { type StoredValue, sizeOf } from '../../value.ts';
+import type { EntryColumns } from '../../format/message.ts';
+import { type StoredValue, sizeOf } from '../../format/value.ts';
 import type { Participant } from '../participant.ts';
 import type { Store } from '../store.ts';
 

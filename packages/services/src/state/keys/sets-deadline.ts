@@ -1,7 +1,7 @@
 /** The commands that count the lifetime of a key, or the delay of a job, from the time of their entry. */
-import { commandsIn } from '../../command-batch.ts';
-import { type Command, commandKind, type Write } from '../../message.ts';
-import type { JobOrder } from '../../queue-messages.ts';
+import { commandsIn } from '../../format/command-batch.ts';
+import { type Command, commandKind, type Write } from '../../format/message.ts';
+import type { JobOrder } from '../../format/queue-messages.ts';
 
 export function setsDeadline(command: Command): boolean {
   switch (command[0]) {

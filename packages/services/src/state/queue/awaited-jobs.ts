@@ -1,7 +1,7 @@
 /** The finished jobs that are kept only because a durable actor awaits their outcome, by the outbox that they came from. */
 import { SortedMap } from '@quorate/consensus';
 import { RankedSet } from '../../collections/ranked-set.ts';
-import { termAt } from '../../queue-messages.ts';
+import { termAt } from '../../format/queue-messages.ts';
 import type { QueuedJob } from './queued-job.ts';
 
 export class AwaitedJobs {

@@ -1,6 +1,6 @@
 /** The workers in the replicated state: what each one takes next from the two tables of jobs, and what its loss means. */
-import type { Suspect, Taken } from '../../job-messages.ts';
-import { defaultQueue, turnsAfter, type UnservedQueue } from '../../queue-messages.ts';
+import type { Suspect, Taken } from '../../format/job-messages.ts';
+import { defaultQueue, turnsAfter, type UnservedQueue } from '../../format/queue-messages.ts';
 import type { JobTable, RunningTask } from '../job-table.ts';
 import { lossesOf } from '../lost-workers.ts';
 import type { QueueTable } from './queue-table.ts';

@@ -6,7 +6,7 @@ import { SortedMap } from '@quorate/consensus';
 import { invariant } from '@quorate/core';
 import { RankedSet } from '../../collections/ranked-set.ts';
 import { SplitMap } from '../../collections/split-map.ts';
-import { awaitedMark, haveSameTerms, type QueueTerms, termAt } from '../../queue-messages.ts';
+import { awaitedMark, haveSameTerms, type QueueTerms, termAt } from '../../format/queue-messages.ts';
 import { resultKeptMs } from '../job-table.ts';
 import { AwaitedJobs, keptUntilMs } from './awaited-jobs.ts';
 import { NamedQueue } from './named-queue.ts';

@@ -6,8 +6,8 @@
 import { NotYet } from '@quorate/consensus';
 import { flag, integer, list, text, tuple } from '@quorate/core';
 import { chained, mapped } from '../../collections/lazy-rows.ts';
-import { idOfKey, type Report, type Taken } from '../../job-messages.ts';
-import { type Refusal, refusal } from '../../message.ts';
+import { idOfKey, type Report, type Taken } from '../../format/job-messages.ts';
+import { type Refusal, refusal } from '../../format/message.ts';
 import {
   type ChangedJobs,
   defaultQueue,
@@ -27,8 +27,8 @@ import {
   queueCommandKind,
   type ScheduleOrder,
   termAt,
-} from '../../queue-messages.ts';
-import { bytesOf, sizeOf } from '../../value.ts';
+} from '../../format/queue-messages.ts';
+import { bytesOf, sizeOf } from '../../format/value.ts';
 import { bytesOfNews, firstBatch, stepsMax } from '../batch.ts';
 import { type JobTable, queuedTopic, topicOf, type WritePuts } from '../job-table.ts';
 import type { LeaseTable } from '../lease-table.ts';

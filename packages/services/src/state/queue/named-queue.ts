@@ -1,7 +1,7 @@
 /** One named queue in the replicated state: the order of its waiting jobs, its limits and its counts. */
 import { SortedMap } from '@quorate/consensus';
 import { RankedSet } from '../../collections/ranked-set.ts';
-import { type JobState, type QueueSettings, type QueueView, termAt } from '../../queue-messages.ts';
+import { type JobState, type QueueSettings, type QueueView, termAt } from '../../format/queue-messages.ts';
 import type { QueuedJob } from './queued-job.ts';
 
 /** A stored format. */

@@ -2,8 +2,8 @@
  * The compact form in which most jobs are kept in memory. It is never stored. In V8 a `Uint8Array` costs about 200 bytes
  * and a date 24, so a job's numbers and a short encoded value share one Latin-1 string.
  */
-import { type JobState, jobStates } from '../../queue-messages.ts';
-import type { StoredValue } from '../../value.ts';
+import { type JobState, jobStates } from '../../format/queue-messages.ts';
+import type { StoredValue } from '../../format/value.ts';
 import { noProgress, type QueuedJob } from './queued-job.ts';
 
 export interface PackedJob extends Pick<QueuedJob, 'id' | 'hash' | 'terms'> {

@@ -8,8 +8,8 @@
 import { SortedMap } from '@quorate/consensus';
 import { wallSkewMsMax } from '@quorate/consensus/internal';
 import { chained, mapped } from '../../collections/lazy-rows.ts';
-import { type Assignment, type News, withHistory } from '../../job-messages.ts';
-import { type Refusal, refusal } from '../../message.ts';
+import { type Assignment, type News, withHistory } from '../../format/job-messages.ts';
+import { type Refusal, refusal } from '../../format/message.ts';
 import {
   awaitedMark,
   type FinalFailure,
@@ -18,8 +18,8 @@ import {
   type QueueTerms,
   termAt,
   turnsAfter,
-} from '../../queue-messages.ts';
-import { type StoredValue, sizeOf } from '../../value.ts';
+} from '../../format/queue-messages.ts';
+import { type StoredValue, sizeOf } from '../../format/value.ts';
 import { batchBytesMax, itemBytes, stepsMax } from '../batch.ts';
 import type { RunningTask, WritePuts } from '../job-table.ts';
 import { failureAfter, type WorkerEnd } from '../lost-workers.ts';

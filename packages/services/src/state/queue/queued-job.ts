@@ -1,7 +1,7 @@
 /** One enqueued job in the replicated state. A change replaces the record, so that a snapshot in progress keeps the old one. */
 import { integer, schemaViolation, text, tuple } from '@quorate/core';
-import { isTrace } from '../../carried-trace.ts';
-import type { Failure } from '../../job-messages.ts';
+import { isTrace } from '../../format/carried-trace.ts';
+import type { Failure } from '../../format/job-messages.ts';
 import {
   type FinalFailure,
   haveSameTerms,
@@ -12,8 +12,8 @@ import {
   orderAt,
   type QueueTerms,
   termAt,
-} from '../../queue-messages.ts';
-import { ownCopyOf, type StoredValue, sizeOf } from '../../value.ts';
+} from '../../format/queue-messages.ts';
+import { ownCopyOf, type StoredValue, sizeOf } from '../../format/value.ts';
 
 export interface QueuedJob {
   /** The revision at which it was created. */

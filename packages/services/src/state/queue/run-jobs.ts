@@ -1,5 +1,5 @@
 /** The jobs that `run` has created with an id, as the calls of queues see them. */
-import { defaultQueue, type JobState, type JobView } from '../../queue-messages.ts';
+import { defaultQueue, type JobState, type JobView } from '../../format/queue-messages.ts';
 import type { Job } from '../job.ts';
 import { backOffMs, resultKeptMs } from '../job-table.ts';
 import type { CheckedOrder } from './queued-job.ts';

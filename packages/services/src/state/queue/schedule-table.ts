@@ -7,9 +7,14 @@
 import { NotYet, SortedMap } from '@quorate/consensus';
 import { integer, tuple } from '@quorate/core';
 import { mapped } from '../../collections/lazy-rows.ts';
-import { type Refusal, refusal } from '../../message.ts';
-import { type ScheduleOrder, type ScheduleView, termAt, type Unplanned } from '../../queue-messages.ts';
-import { ownCopyOf } from '../../value.ts';
+import { type Refusal, refusal } from '../../format/message.ts';
+import {
+  type ScheduleOrder,
+  type ScheduleView,
+  termAt,
+  type Unplanned,
+} from '../../format/queue-messages.ts';
+import { ownCopyOf } from '../../format/value.ts';
 import { firstBatch } from '../batch.ts';
 import { Deadlines } from '../deadlines.ts';
 import type { MachineContext } from '../machine-context.ts';

@@ -15,7 +15,7 @@ import {
   runAgain,
   timersBehind,
 } from '../../../src/actors/message.ts';
-import type { StoredValue } from '../../../src/value.ts';
+import type { StoredValue } from '../../../src/format/value.ts';
 import { call, type Entry, Log, type Machine } from '../log.ts';
 import { actions, Model, type Run, type Work } from './model.ts';
 import { ScriptedThreads } from './scripted-threads.ts';

@@ -3,7 +3,7 @@ import { environmentOf } from '@quorate/consensus/internal';
 import { Jobs } from '@quorate/services';
 import { findRunningActors } from '@quorate/services/internal';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { isAbandoned } from '../../../src/compute/queue/abandoned-jobs.ts';
+import { isAbandoned } from '../../../src/jobs/queue/abandoned-jobs.ts';
 import { patient, type RealPostgres, Site, times } from '../site.ts';
 import { farMs, homes, inspect, openBoards, startBoards, storageOf } from './boards.ts';
 

@@ -8,7 +8,7 @@
  * ```
  */
 import { encodableText } from '@quorate/core';
-import { invalid } from '../../../limits.ts';
+import { invalid } from '../../../format/limits.ts';
 import { type Bytes, beyond, fromU32, textKey, textOf, u32 } from './bytes.ts';
 
 export type { Bytes };

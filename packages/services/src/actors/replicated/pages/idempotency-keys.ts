@@ -1,5 +1,5 @@
 /** The answers to calls with an idempotency key. They are rows of the group, so they outlast the removal of their actor. */
-import { ownCopyOf, type StoredValue } from '../../../value.ts';
+import { ownCopyOf, type StoredValue } from '../../../format/value.ts';
 import type { AddedKey } from '../effects.ts';
 import { type Bytes, beyond, fromU64, textKey, u64 } from './bytes.ts';
 import { area, packFields, unpackFields } from './rows.ts';

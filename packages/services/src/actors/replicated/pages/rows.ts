@@ -17,7 +17,7 @@
  */
 import { decodeCopy } from '@quorate/core';
 import { packBorrowed, typedLimits } from '@quorate/core/internal';
-import type { StoredValue } from '../../../value.ts';
+import type { StoredValue } from '../../../format/value.ts';
 import { type Bytes, beyond, bytesFrom, fromU32, textKey, textOf, u32 } from './bytes.ts';
 
 /** The first byte of each key. */

@@ -1,0 +1,140 @@
+/** The API for writing tasks. */
+import type { Readable } from 'node:stream';
+import { moduleInvalid } from '@quorate/core';
+import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
+import type { ReadStreamOptions } from '../files/options.ts';
+import { checkFunction } from '../format/limits.ts';
+
+/** The second argument of a task function. Each attempt gets its own context, which you can destructure. */
+export interface TaskContext {
+  /**
+   * The id of the job, which is the same in every attempt. Pass it to other systems as an idempotency key. It is
+   * undefined for {@link Jobs.map}, for {@link Jobs.run} without an `id`, and while a member runs a release without it.
+   */
+  readonly jobId?: string | undefined;
+  /**
+   * The W3C header `traceparent` for the requests that the task makes. It names the span of this attempt, or that of the
+   * job's caller if the attempt has none. It is undefined if neither is traced: see {@link enableTracing}.
+   */
+  readonly traceparent?: string | undefined;
+  /**
+   * Aborts when the job is cancelled, the attempt has timed out, the worker shuts down, or the task has been
+   * reassigned to another node. The task's thread is terminated one second later. With `threads: false`, the
+   * attempt ends then, and whatever the task still returns or puts is discarded.
+   */
+  readonly signal: AbortSignal;
+  /**
+   * Sends a value of up to 1 KiB to the caller's `onProgress`. If you send several in quick succession, only
+   * the latest is delivered.
+   */
+  progress(value: unknown): void;
+  /**
+   * Writes a key of the {@link Kv} atomically with the completion of the task. The write is applied exactly
+   * once, and a failed attempt writes nothing. With `ttlMs`, the key expires that long after the completion.
+   *
+   * A task can put up to 1,000 keys and 4 MiB. With shards, they are written in one two-phase commit.
+   */
+  put(key: string, value: unknown, options?: { readonly ttlMs?: number | undefined }): void;
+  /**
+   * Reads a file through the node that runs the task, as {@link Files.readFile} does. The app must have
+   * opened `Files` since the cluster started.
+   */
+  readFile(path: string): Promise<Buffer>;
+  /** Reads a file and decodes it as text. */
+  readFile(path: string, encoding: BufferEncoding): Promise<string>;
+  /**
+   * Streams a file, as {@link Files.createReadStream} does. The stream ends when the attempt ends, at the
+   * latest.
+   */
+  createReadStream(path: string, options?: Pick<ReadStreamOptions, 'start' | 'end' | 'encoding'>): Readable;
+}
+
+const nonRetryableMark = Symbol.for('quorate.non-retryable');
+
+/**
+ * Throw this from a task to fail its job at once, without using the remaining retries.
+ *
+ * @example
+ * ```ts
+ * throw new NonRetryableError('the card was declined', { cause: error });
+ * ```
+ */
+export class NonRetryableError extends Error {
+  override name = 'NonRetryableError';
+}
+
+// A mark instead of `instanceof`, because a task may import another copy of this package than its worker does.
+Object.defineProperty(NonRetryableError.prototype, nonRetryableMark, { value: true });
+
+export function isNonRetryable(thrown: unknown): boolean {
+  return typeof thrown === 'object' && thrown !== null && nonRetryableMark in thrown;
+}
+
+const definitionMark = Symbol.for('quorate.task');
+
+/** The default export of a task module. Only {@link defineTask} can create one. */
+export interface TaskDefinition<In = unknown, Out = unknown> {
+  readonly [definitionMark]: true;
+  /** The function that was passed to {@link defineTask}. */
+  run(input: In, context: TaskContext): Out | Promise<Out>;
+}
+
+declare const taskKey: unique symbol;
+
+/**
+ * The URL of a task's module, with the types of the task. Calls that get it check their input, and know their result.
+ *
+ * @example
+ * ```ts
+ * import type { TaskUrl } from 'quorate/services';
+ * import type mail from './mail.js';
+ *
+ * const mailUrl: TaskUrl<typeof mail> = new URL('./mail.js', import.meta.url);
+ * ```
+ */
+export interface TaskUrl<Task extends TaskDefinition = TaskDefinition> extends URL {
+  /** Exists only for the compiler. */
+  readonly [taskKey]?: Task;
+}
+
+/**
+ * Defines a task for {@link Jobs}. Make the result the default export of a module, and pass that module's URL
+ * to {@link Jobs.run} or {@link Jobs.map}.
+ *
+ * `run` can be called more than once for the same input, but its result and its `put` calls are applied
+ * exactly once.
+ *
+ * @throws `ERR_OPTION_INVALID` if `run` is not a function.
+ *
+ * @example
+ * ```ts
+ * import { defineTask } from 'quorate/services';
+ *
+ * export default defineTask(async (path: string, { readFile, put }) => {
+ *   const lines = (await readFile(path, 'utf8')).split('\n').length;
+ *   put(`lines${path}`, lines); // written once, even if the task is retried
+ *   return lines;
+ * });
+ * ```
+ */
+export function defineTask<In, Out>(
+  run: (input: In, context: TaskContext) => Out | Promise<Out>,
+): TaskDefinition<In, Out>;
+export function defineTask<In, Out>(
+  run: (input: In, context: TaskContext) => Out | Promise<Out>,
+  surplus?: unknown,
+): TaskDefinition<In, Out> {
+  warnOfSurplus(warnOnce, 'defineTask', surplus, 'pass options to run, map, enqueue or schedule');
+  checkFunction('run', run);
+  return { [definitionMark]: true, run };
+}
+
+export function isTask(value: unknown): value is TaskDefinition {
+  return (value as TaskDefinition | undefined)?.[definitionMark] === true;
+}
+
+/** @throws CodedError ERR_MODULE_INVALID */
+export function asTask(exported: unknown, module: string): TaskDefinition {
+  if (isTask(exported)) return exported;
+  throw moduleInvalid(module, 'has no default export created by defineTask()');
+}

@@ -1,0 +1,300 @@
+/**
+ * A worker while there are tasks: under one lease it takes them and reports on them, both in one command.
+ *
+ * A task in a thread can do nothing that keeps the lease from being renewed.
+ */
+import type { GroupSource } from '@quorate/consensus';
+import { CodedError } from '@quorate/core';
+import { pause, type RareWarnings, whenAborted } from '@quorate/core/internal';
+import { Call } from '../client/call.ts';
+import type { ServiceGroup } from '../client/service-group.ts';
+import { isMemoryFull } from '../format/adds-data.ts';
+import {
+  type Assignment,
+  assignmentAt,
+  type Failure,
+  type Report,
+  type Suspect,
+  type Taken,
+} from '../format/job-messages.ts';
+import { type Command, commandKind, type Query } from '../format/message.ts';
+import { turnsAfter } from '../format/queue-messages.ts';
+import { LeaseKeeper } from '../lease/lease-keeper.ts';
+import { failureText } from './failure.ts';
+import { HeldTasks } from './held-tasks.ts';
+import { type Allowance, Isolation } from './isolation.ts';
+import { SkippedModules } from './queue/skipped-modules.ts';
+import { ShardedPuts } from './sharded-puts.ts';
+import { graceMs, type TaskRunner } from './task-runner.ts';
+import { Wakeup } from './wakeup.ts';
+import type { WorkerSettings } from './worker-settings.ts';
+
+/** How often it reports progress, and asks which of its jobs were cancelled. */
+const reviewEveryMs = 100;
+/** A worker with thousands of jobs asks less often, because each question lists them all. */
+const checkedJobsPerMs = 10;
+/** After this long without a task, the worker releases its lease. */
+const idleMsMax = 5_000;
+/** It takes no tasks while so many completed ones wait for their transactions. */
+const transactionsMax = 64;
+const memoryPauseMs = 500;
+/** During a rolling upgrade, how often it asks whether that is complete. */
+const versionEveryMs = 1_000;
+
+export interface WorkerParts {
+  readonly cluster: GroupSource;
+  readonly root: ServiceGroup;
+  readonly runner: TaskRunner;
+  readonly settings: WorkerSettings;
+  /** Null for all. */
+  readonly queues: readonly string[] | null;
+  readonly stopped: AbortSignal;
+  readonly warn: (line: string, error?: string) => void;
+  /** For the failures of tasks. Its limit outlasts the worker. */
+  readonly failures: RareWarnings;
+}
+
+/** The query that waits until there is a task. Workers of all queues use the one that every version has. */
+export function readyQueryOf(queues: WorkerParts['queues']): Query {
+  return queues === null ? ['queuedTasks'] : ['readyJobs', queues];
+}
+
+export class Worker {
+  readonly #root: ServiceGroup;
+  readonly #ttlMs: number;
+  readonly #warn: WorkerParts['warn'];
+  readonly #failures: RareWarnings;
+  readonly #call: Call;
+  readonly #wakeup = new Wakeup();
+  readonly #tasks: HeldTasks;
+  readonly #isolation: Isolation;
+  readonly #skipped: SkippedModules;
+  /** In the order of their next turns. */
+  #queues: WorkerParts['queues'];
+  readonly #puts: ShardedPuts;
+  /** Whether the version in force has `workApart`. */
+  #worksApart = false;
+  #versionDueAtMs = 0;
+  /** Without `workApart`, it uses the command of the first version until it learns that there are enqueued jobs. */
+  #knowsQueues: boolean;
+  /** The next job is of a queue with a limit, and such jobs are not taken ahead. */
+  #needsIdleThread = false;
+  #mayFindTasks = true;
+  #isReportDue = false;
+  #isLookDue = false;
+  #hasWarnedOfMemory = false;
+  #idleMsMax = idleMsMax;
+  #busyAtMs: number;
+  /** The latest gap between two reviews that could have cost the lease. */
+  #stall = { durationMs: 0, untilMs: 0 };
+
+  constructor({ cluster, root, runner, settings, queues, stopped, warn, failures }: WorkerParts) {
+    this.#root = root;
+    this.#warn = warn;
+    this.#failures = failures;
+    this.#ttlMs = settings.ttlMs;
+    this.#call = new Call(root.clock, {}).endsWith(stopped);
+    this.#skipped = new SkippedModules(root.clock, warn);
+    this.#tasks = new HeldTasks(
+      root,
+      runner,
+      settings.concurrency,
+      () => this.#wakeup.wake(),
+      (assignment, failure) => this.#noteFailure(assignment, failure),
+    );
+    this.#isolation = new Isolation(root.clock, this.#tasks, settings.concurrency);
+    this.#queues = queues;
+    this.#knowsQueues = queues !== null;
+    this.#puts = new ShardedPuts(cluster, root, this.#call);
+    this.#busyAtMs = root.clock.nowMs();
+  }
+
+  /** Resolves when it has been idle for long. Rejects when it has lost its lease, or does not know what it has taken. */
+  async work(): Promise<void> {
+    using call = this.#call;
+    // The worker keeps running without a leader. The cluster rejects stale attempts, so the lease needs no local expiry.
+    const terms = { ttlMs: this.#ttlMs, graceMs: Number.POSITIVE_INFINITY };
+    const lease = await LeaseKeeper.grant(this.#root, terms, call);
+    call.endsWith(lease.ended);
+    whenAborted(call.signal, () => this.#wakeup.wake());
+    this.#reviewOften().catch((error: unknown) => call.abort(error));
+    this.#dropCancelledOften().catch((error: unknown) => call.abort(error));
+    try {
+      await this.#exchangeUntilIdle(lease.id);
+    } finally {
+      call.abort(new CodedError('ERR_STOPPED', 'the worker has ended', {}));
+      // The cleanup of a task counts against the limit of its queue, so the lease ends last. If that fails, it expires.
+      await this.#tasks.close().finally(() => lease.revoke({}).catch(() => undefined));
+    }
+  }
+
+  /** For how long the event loop was blocked lately, if that can explain a lost lease; otherwise 0. */
+  get blockedMs(): number {
+    const { durationMs, untilMs } = this.#stall;
+    return this.#root.clock.nowMs() - untilMs < this.#ttlMs + graceMs ? Math.round(durationMs) : 0;
+  }
+
+  endWhenIdle(): void {
+    this.#idleMsMax = 0;
+  }
+
+  get isDraining(): boolean {
+    return this.#tasks.isDraining;
+  }
+
+  /** Takes no further tasks, and hands back those that have not finished after `drainMs`. Then `work` resolves. */
+  drain(drainMs: number): void {
+    this.endWhenIdle();
+    this.#tasks.drain(drainMs);
+    this.#wakeup.wake();
+  }
+
+  /** A job with an id may have no caller that receives its error. Only the cluster knows which attempt is the last. */
+  #noteFailure(assignment: Assignment, failure: Failure): void {
+    const { [assignmentAt.module]: module, [assignmentAt.jobId]: jobId } = assignment;
+    if (failure.isOfWorker === true && this.#knowsQueues) this.#skipped.add(module, failure.message);
+    else if (typeof jobId === 'string')
+      this.#failures.warn(
+        module,
+        `the task ${module} has failed in an attempt of the job ${JSON.stringify(jobId)}: ${failureText(failure)}`,
+      );
+  }
+
+  async #exchangeUntilIdle(lease: number): Promise<void> {
+    const [call, tasks, { clock }] = [this.#call, this.#tasks, this.#root];
+    for (;;) {
+      call.throwIfAborted();
+      const isEmpty = tasks.isEmpty && this.#puts.count === 0;
+      // A new worker would try the skipped modules immediately, and would restart the wait for a rival.
+      if (!isEmpty || this.#skipped.current.length > 0 || this.#isolation.isSuspectNext)
+        this.#busyAtMs = clock.nowMs();
+      const wants = this.#mayFindTasks && this.#wanted > 0 && (!this.#needsIdleThread || tasks.idle > 0);
+      const takes = wants && this.#isolation.allowance(this.#puts.count).count > 0;
+      if ((tasks.isRunningLow && (takes || tasks.hasReports)) || (this.#isReportDue && tasks.hasReports))
+        await this.#exchange(lease);
+      else if (isEmpty && clock.nowMs() - this.#busyAtMs >= this.#idleMsMax) return;
+      else if (wants && this.#isolation.isSuspectNext && this.#isLookDue) await this.#lookAtSuspect();
+      else await this.#wakeup.changed();
+    }
+  }
+
+  /** Another worker may have taken the suspect for which this one makes room. A query tells that without a log entry. */
+  async #lookAtSuspect(): Promise<void> {
+    this.#isLookDue = false;
+    const query: Query = ['nextSuspect', this.#queues, this.#skipped.current];
+    this.#isolation.noteNext(await this.#ask<Suspect | null>(query));
+  }
+
+  /** A session reads a state that has its own takes. */
+  #ask<Answer>(query: Query): Promise<Answer> {
+    return this.#call.step((options) =>
+      this.#root.query<Answer>(query, { ...options, consistency: 'session' }),
+    );
+  }
+
+  get #wanted(): number {
+    return this.#puts.count < transactionsMax ? this.#tasks.wanted : 0;
+  }
+
+  async #exchange(lease: number): Promise<void> {
+    if (!this.#worksApart && this.#root.clock.nowMs() >= this.#versionDueAtMs) {
+      this.#worksApart = await this.#root.supports(['nextSuspect', null, []], this.#call);
+      this.#versionDueAtMs = this.#root.clock.nowMs() + versionEveryMs;
+    }
+    this.#isReportDue = false;
+    const all = this.#tasks.takeReports();
+    const withPuts = new Set(await this.#puts.among(all));
+    const reports = withPuts.size === 0 ? all : all.filter((report) => !withPuts.has(report));
+    const skipped = this.#skipped.current;
+    const skips =
+      skipped.length > 0 && (await this.#root.supports(['hasJobsExcept', null, skipped], this.#call));
+    const allowance = this.#isolation.allowance(this.#puts.count + withPuts.size);
+    const count = Math.min(this.#wanted, allowance.count);
+    const command = this.#commandOf(lease, reports, { ...allowance, count }, skips ? skipped : undefined);
+    const { assignments, hasMore, hasJobs, lastQueue, suspect = null } = await this.#propose(command);
+    // After the other reports, because the last progress of a task comes before its result.
+    for (const report of withPuts) void this.#commit(report);
+    this.#needsIdleThread = this.#knowsQueues && hasMore && count > 0 && assignments.length === 0;
+    this.#knowsQueues ||= hasJobs === true;
+    if (this.#queues !== null && lastQueue !== undefined) this.#queues = turnsAfter(this.#queues, lastQueue);
+    this.#isolation.noteTaken(assignments);
+    this.#isolation.noteNext(suspect);
+    this.#tasks.add(assignments);
+    if (hasMore || !this.#mayFindTasks) return;
+    this.#mayFindTasks = false;
+    (skips ? this.#pollWhileSkipping() : this.#root.waitFor(readyQueryOf(this.#queues), this.#call)).then(
+      () => {
+        this.#mayFindTasks = true;
+        this.#wakeup.wake();
+      },
+      (error: unknown) => this.#call.abort(error),
+    );
+  }
+
+  /** Reports for which there is no memory wait, so that their tasks need not run again. A shutdown hands the tasks back. */
+  async #propose(command: Command): Promise<Taken> {
+    for (;;) {
+      try {
+        return await this.#call.step((options) => this.#root.propose<Taken>(command, options));
+      } catch (error) {
+        if (!isMemoryFull(error) || this.isDraining) throw error;
+        if (!this.#hasWarnedOfMemory)
+          this.#warn('this worker waits until there is memory for the outcomes of its tasks', error.message);
+        this.#hasWarnedOfMemory = true;
+        await pause(this.#root.clock, memoryPauseMs, this.#call.signal);
+      }
+    }
+  }
+
+  #commandOf(
+    lease: number,
+    reports: readonly Report[],
+    { count, lossesMax, ignoresRivals }: Allowance,
+    skipped: readonly string[] | undefined,
+  ): Command {
+    const fields = [lease, reports, count, this.#tasks.idle, this.#queues] as const;
+    if (this.#worksApart) return [commandKind.workApart, ...fields, skipped ?? [], lossesMax, ignoresRivals];
+    if (!this.#knowsQueues) return [commandKind.work, lease, reports, count];
+    return skipped === undefined
+      ? [commandKind.workOn, ...fields]
+      : [commandKind.workExcept, ...fields, skipped];
+  }
+
+  /** Resolves when there may be a task. The waiting query would return immediately because of the skipped jobs. */
+  async #pollWhileSkipping(): Promise<void> {
+    const [call, root] = [this.#call, this.#root];
+    for (let skipped = this.#skipped.current; skipped.length > 0; skipped = this.#skipped.current) {
+      if (await this.#ask<boolean>(['hasJobsExcept', this.#queues, skipped])) return;
+      await call.step(() => pause(root.clock, reviewEveryMs, call.signal));
+    }
+  }
+
+  async #commit(report: Report): Promise<void> {
+    const news = await this.#puts.commit(report);
+    if (news !== undefined) this.#tasks.addReport([report[0], report[1], report[2], news]);
+    this.#wakeup.wake();
+  }
+
+  async #reviewOften(): Promise<void> {
+    const [{ signal }, { clock }] = [this.#call, this.#root];
+    while (!signal.aborted) {
+      const sinceMs = clock.nowMs();
+      await pause(clock, reviewEveryMs, signal);
+      const untilMs = clock.nowMs();
+      if (untilMs - sinceMs > this.#ttlMs / 2) this.#stall = { durationMs: untilMs - sinceMs, untilMs };
+      this.#isLookDue = true;
+      this.#tasks.review();
+      this.#isReportDue = this.#tasks.hasReports;
+      this.#wakeup.wake();
+    }
+  }
+
+  async #dropCancelledOften(): Promise<never> {
+    for (let pauseMs = reviewEveryMs; ; ) {
+      await this.#call.step(() => pause(this.#root.clock, pauseMs, this.#call.signal));
+      const { jobs } = this.#tasks;
+      pauseMs = Math.max(reviewEveryMs, jobs.length / checkedJobsPerMs);
+      if (jobs.length > 0) this.#tasks.drop(await this.#ask<number[]>(['endedJobs', jobs]));
+    }
+  }
+}
