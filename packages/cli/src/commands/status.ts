@@ -111,10 +111,8 @@ function clientsOf(nodes: readonly NodeMetrics[]): { readonly clients?: Clients 
 async function statusOnStore({ store }: StoreData, limits: Limits): Promise<Status> {
   const { reportOnStore, storeReportLines } = await import('../store-report.ts');
   const report = await reportOnStore(store, { verifies: false, timeoutMs: storeMsMax, ...limits });
-  // The releases up to 0.5.0 refuse rows, whatever formats the log has.
-  const rollbackTo = report.actors
-    ? []
-    : await rollbackOf(report.instances.map(({ formatsInUse }) => formatsInUse));
+  const told = report.instances.map(({ formatsInUse }) => formatsInUse);
+  const rollbackTo = await rollbackOf(told, Boolean(report.actors));
   return {
     report: { ...report, rollbackTo },
     lines: storeReportLines(report, rollbackLines(rollbackTo)),

@@ -56,7 +56,7 @@ test('they show definitions, actors, entries, messages and jobs, and drop messag
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     return stdout;
   };
-  expect(await shown('status')).toMatch(/Rollback +only from a backup/);
+  expect(await shown('status')).toMatch(/Rollback +unknown/);
   const starting = RunningConsole.start(folder, '--write');
 
   expect(await shown('inspect --config quorate.json')).toMatch(

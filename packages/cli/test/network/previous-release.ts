@@ -13,6 +13,7 @@ import {
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 
 export const workingTree = resolve(import.meta.dirname, '../../../..');
 
@@ -24,9 +25,21 @@ export interface Release {
   /** That of durable actors without `version`, if it has them. */
   readonly actorsVersion?: number;
   readonly hasSqlTransactions: boolean;
+  /** Whether it answers `read` and `pending` while it leads durable actors. */
+  readonly inspectsActors?: boolean;
 }
 
 export const previous: Release = {
+  name: '0.6.0',
+  commit: '9a5ece87',
+  level: 5,
+  servicesVersion: 7,
+  actorsVersion: 2 ** 30 + 2,
+  hasSqlTransactions: true,
+  inspectsActors: true,
+};
+
+export const lastWithoutRows: Release = {
   name: '0.5.0',
   commit: '6bdf5faa',
   level: 5,
@@ -35,16 +48,22 @@ export const previous: Release = {
   hasSqlTransactions: true,
 };
 
-/** The other releases whose members and clients are supported. */
+/**
+ * The other releases whose members and clients are supported. CI upgrades from one release for each version of the
+ * services.
+ */
 export const older: readonly Release[] = [
-  {
-    name: '0.4.0',
-    commit: '8d153a54',
-    level: 5,
-    servicesVersion: 6,
-    actorsVersion: 2 ** 30 + 1,
-    hasSqlTransactions: true,
-  },
+  ...oneInCi([
+    lastWithoutRows,
+    {
+      name: '0.4.0',
+      commit: '8d153a54',
+      level: 5,
+      servicesVersion: 6,
+      actorsVersion: 2 ** 30 + 1,
+      hasSqlTransactions: true,
+    },
+  ]),
   {
     name: '0.3.0',
     commit: 'a29eb0ae',

@@ -9,7 +9,7 @@ import { freeAddresses } from '../command.ts';
 import { Deployment, type DeploymentOptions, type Machine } from './deployment.ts';
 import { Load } from './load.ts';
 import { newest } from './newest.ts';
-import { buildRelease, older, previous, withoutHistory } from './previous-release.ts';
+import { buildRelease, older, previous, type Release, withoutHistory } from './previous-release.ts';
 
 /** It allows for a busy machine. The summary shows how long the slowest call took. */
 const timeoutMs = 30_000;
@@ -81,6 +81,12 @@ const goingBack = process.env['QUORATE_GOING_BACK']?.split(',').map(Number) ?? [
 const isOld = ({ quorate }: Machine): boolean => quorate === 'previous';
 const soon = { timeout: 60_000, interval: 500 };
 
+const hasNewFormat =
+  newest.level > previous.level ||
+  newest.servicesVersion > previous.servicesVersion ||
+  newest.actorsVersion !== previous.actorsVersion;
+const wayBackAfterwards = hasNewFormat ? 'only from a backup' : `possible, to Quorate ${previous.name}`;
+
 const firstVersionWithKeys = 2 ** 30 + 2;
 
 /**
@@ -108,15 +114,16 @@ async function beginOrders(deployment: Deployment, oldClient: Machine, newClient
   return {
     placeWithoutKey,
     /** A new leader logs traces for old followers, and an old one gets them in calls and messages. */
-    async shipUnder(leader: Machine): Promise<void> {
+    async shipUnder(leader: Machine, { inspectsActors }: Release): Promise<void> {
       const { child } = newClient;
       const lookUnderLeader = async () => [
         await deployment.operator.call('leadOrders', leader.name, { timeoutMs }),
         await child?.call('lookAtOrder', 'one', { timeoutMs }),
       ];
-      const result = isOld(leader)
-        ? Array(2).fill('ERR_UPGRADE_PENDING')
-        : [{ state: { count } }, { jobs: [] }];
+      const result =
+        isOld(leader) && !inspectsActors
+          ? Array(2).fill('ERR_UPGRADE_PENDING')
+          : [{ state: { count } }, { jobs: [] }];
       await expect.poll(lookUnderLeader, soon).toMatchObject([{ ok: true }, { ok: true, result }]);
       expect(await child?.call('shipOrder', leader.name, { timeoutMs })).toEqual({ ok: true, result: 1 });
     },
@@ -198,7 +205,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
             .toMatch(`possible, to Quorate ${release.name}`);
         expect(await deployment.inForce()).toEqual(before);
         await orders?.expectKeysWaiting();
-        if (count === 1) for (const leader of members.slice(0, 2)) await orders?.shipUnder(leader);
+        if (count === 1) for (const leader of members.slice(0, 2)) await orders?.shipUnder(leader, release);
         for (const member of updated.toReversed().slice(0, goingBack[count - 1]))
           await restart(member, { quorate: 'previous' });
       }
@@ -218,7 +225,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         });
       await expect.poll(() => deployment.inForce(), soon).toEqual(after);
       await orders?.expectKeysKept();
-      await expect.poll(() => deployment.rollback(), soon).toMatch('only from a backup');
+      await expect.poll(() => deployment.rollback(), soon).toMatch(wayBackAfterwards);
       console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
 
       // A client of the previous release can also start after the upgrade.

@@ -7,7 +7,7 @@ import { Cluster } from '@quorate/consensus';
 import { statementsFor } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { buildRelease, previous, withoutHistory } from '../../../cli/test/network/previous-release.ts';
+import { buildRelease, lastWithoutRows, withoutHistory } from '../../../cli/test/network/previous-release.ts';
 import { dumpOf, tablesOf } from './dumps.ts';
 import {
   type App,
@@ -310,7 +310,7 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     timeout: 900_000,
   }, async ({ skip }) => {
     await using site = new Site();
-    const release = await buildRelease(previous);
+    const release = await buildRelease(lastWithoutRows);
     if (release === undefined) return skip(withoutHistory);
     const script = join(import.meta.dirname, 'modules/earlier-release.mjs');
     const running = promisify(execFile)(process.execPath, [script, release, server.url, server.folder]);
