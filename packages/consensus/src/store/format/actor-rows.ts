@@ -69,7 +69,7 @@ export interface RowChange extends Pick<ActorRow, 'tag' | 'migrations'> {
 /** Each key and wake needs a change of its actor, and counts only with it. */
 export interface RowBatch extends Partial<RowContents> {
   readonly kind: number;
-  /** 0 if the clocks have never agreed. */
+  /** It is not before that of this instance's earlier commits, unless the clocks were set back. 0 if they have never agreed. */
   readonly agreedMs: number;
   readonly turnMs: number;
   readonly defaults: RowDefault[];

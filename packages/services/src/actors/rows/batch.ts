@@ -8,7 +8,7 @@ import { addContents, type Claims } from './batch-contents.ts';
 import { packAnswer, packTimers } from './row-format.ts';
 import { dueTimeOf, type LoadedActor, type View } from './view.ts';
 
-interface BatchOptions extends Pick<RowBatch, 'kind' | 'turnMs'> {
+interface BatchOptions extends Pick<RowBatch, 'kind' | 'turnMs' | 'agreedMs'> {
   readonly isWake: boolean;
   readonly claims: Claims;
   /** The time after the handlers have run. */
@@ -30,7 +30,7 @@ export class Batch {
   constructor(
     view: View,
     effects: Effects | undefined,
-    { kind, turnMs, isWake, claims, stamp }: BatchOptions,
+    { kind, turnMs, agreedMs, isWake, claims, stamp }: BatchOptions,
   ) {
     const [, tag = 0, changes = [], defaults = []] = effects ?? [];
     const held = new Set(changes.flatMap(([id, baseTag]) => (baseTag === holdingTag ? [id] : [])));
@@ -40,7 +40,7 @@ export class Batch {
     this.rows = {
       kind,
       turnMs,
-      agreedMs: view.wall.nowMs,
+      agreedMs,
       defaults: defaults.map(([migrations, field, value]) => [
         migrations,
         textKey(field),
@@ -124,10 +124,14 @@ export class Batch {
     }
   }
 
-  /** Work that is still due keeps its claim, and a timer that a call has postponed keeps its early wake. */
+  /**
+   * Work that is still due keeps its claim, and a timer that a call has postponed keeps its early wake. Only the loaded row
+   * shows that there is a wake to keep: a call may have run the timer, and deleted its wake, since a poll has claimed it.
+   */
   #movesWake({ isWoken }: LoadedActor, beforeMs: number, afterMs: number): boolean {
     const { nowMs } = this.#view.wall;
-    if (isWoken || beforeMs <= nowMs) return afterMs > nowMs;
+    if (beforeMs <= nowMs) return afterMs > nowMs;
+    if (isWoken) return true;
     return afterMs < beforeMs || (Number.isFinite(beforeMs) && !Number.isFinite(afterMs));
   }
 }

@@ -12,6 +12,7 @@ import { Proposer } from '../proposer/proposer.ts';
 import { decodeEffects, type LoggedCall, type LoggedKeyedCall } from '../replicated/effects.ts';
 import { textOf } from '../replicated/pages/bytes.ts';
 import type { ActorCode } from '../thread/task-runner.ts';
+import type { AgreedTime } from './agreed-time.ts';
 import { Batch } from './batch.ts';
 import type { Claims } from './batch-contents.ts';
 import type { View } from './view.ts';
@@ -21,6 +22,7 @@ export interface RoundParts {
   readonly kind: number;
   readonly code: ActorCode;
   readonly threads: HandlerThreads;
+  readonly time: AgreedTime;
 }
 
 export interface RunnerParts extends RoundParts {
@@ -57,7 +59,7 @@ export class RoundRunner {
 
   /** One at a time. Without calls it runs the due timers and messages. Afterwards the view shows what has counted. */
   async run(view: View, calls: readonly AnyCall[], turnMs: number): Promise<RoundResult> {
-    const { host, kind, threads, claims, onPrepared, onStored } = this.#parts;
+    const { host, kind, threads, time, claims, onPrepared, onStored } = this.#parts;
     this.#view = view;
     const prepared = await this.proposer.prepare(calls, {
       clock: host.clock,
@@ -73,7 +75,9 @@ export class RoundRunner {
     const entry = typeof prepared === 'object' ? prepared : undefined;
     const effects = entry && decodeEffects(entry.effects);
     const isWake = calls.length === 0;
-    const batch = new Batch(view, effects, { kind, turnMs, isWake, claims, stamp: host.stamp() });
+    // Rounds of several definitions can commit in another order than they were loaded in, so the view's time could fall.
+    const agreedMs = time.now().nowMs;
+    const batch = new Batch(view, effects, { kind, turnMs, agreedMs, isWake, claims, stamp: host.stamp() });
     const { rows, withMail } = batch;
     const logged = (entry?.commands ?? []) as RoundResult['logged'];
     let stored: boolean[] = [];

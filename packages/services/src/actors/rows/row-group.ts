@@ -4,7 +4,6 @@ import { optionInvalid } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import { type ActorQuery, type ActorView, isCall } from '../message.ts';
 import { textOf } from '../replicated/pages/bytes.ts';
-import type { AgreedTime } from './agreed-time.ts';
 import { Backlogs } from './backlogs.ts';
 import { isJobCommand, JobOutbox } from './job-outbox.ts';
 import { Loader } from './loader.ts';
@@ -18,7 +17,6 @@ import { WakeQueue } from './wake-queue.ts';
 
 export interface RowGroupParts extends RoundParts {
   readonly name: string;
-  readonly time: AgreedTime;
   readonly poller: Poller;
 }
 

@@ -110,8 +110,11 @@ class Audit {
     const at = random.below(instances);
     const child = this.#children[at] as Child;
     this.#count(fault);
-    if (fault === 'kill') await child[Symbol.asyncDispose]().then(() => this.launch(at));
-    else if (fault === 'freeze') {
+    if (fault === 'kill') {
+      await child[Symbol.asyncDispose]();
+      await this.#checkWakes();
+      await this.launch(at);
+    } else if (fault === 'freeze') {
       child.signal('SIGSTOP');
       await sleep(random.below(random.chance(0.2) ? 12_000 : 3_000));
       child.signal('SIGCONT');
@@ -152,6 +155,14 @@ class Audit {
     while ((await check()).length > 0 && performance.now() < deadlineMs) await sleep(1_000);
     this.violations.push(...(await check()));
     if ((await breaksIn(this.primary)) > 0) this.violations.push('a break was recorded');
+  }
+
+  /** A timer without a wake would run only if its actor happened to be called or read, as the load here does. */
+  async #checkWakes(): Promise<void> {
+    const ids =
+      await this.primary.sql(`SELECT encode(id, 'escape') FROM quorate.actor_states s WHERE timers <> ''
+      AND NOT EXISTS (SELECT FROM quorate.actor_wakes w WHERE w.kind = s.kind AND w.id = s.id)`);
+    for (const id of ids.split('\n')) if (id !== '') this.violations.push(`${id}: a timer has no wake`);
   }
 
   /** The instances reach the new primary once it has a synchronous standby of its own. */
