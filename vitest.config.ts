@@ -75,8 +75,8 @@ const waitingFiles = [
 ];
 
 const simulatedFiles = [
-  'packages/{bench/test/sim,simulation/test}/**/*.threads.test.ts',
-  'packages/bench/test/study/papers.threads.test.ts',
+  'packages/{bench/test/commands/sim,simulation/test}/**/*.threads.test.ts',
+  'packages/bench/test/commands/study/papers.threads.test.ts',
 ];
 
 /** `.ci/run` sets the variable for the tests that need another mode. */

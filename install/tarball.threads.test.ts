@@ -200,7 +200,7 @@ test.each([
   ['etcd', '@grpc/grpc-js protobufjs'],
   ['nats', 'nats'],
 ])('without the client of %s, its row says what to install', async (name, client) => {
-  const peer = `./node_modules/quorate/packages/bench/dist/peers/${name}.js`;
+  const peer = `./node_modules/quorate/packages/bench/dist/commands/peers/${name}.js`;
   const source = `import { ${name} } from '${peer}'; console.log((await ${name}.find()).install);`;
   expect(await app.node('--input-type=module', '--eval', source)).toEqual([
     expect.stringContaining(`npm install ${client}`),

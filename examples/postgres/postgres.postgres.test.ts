@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../packages/bench/dist/free-ports.js';
+import { freePorts } from '../../packages/bench/dist/platform/free-ports.js';
 import { RealPostgres } from '../../packages/consensus/test/platform/stores/postgres/real-postgres.ts';
 
 const program = fileURLToPath(new URL('../dist/postgres/main.js', import.meta.url));

@@ -1,9 +1,7 @@
 /** What `@quorate/bench` exports: the work of the command line as functions, and the shape of its results. */
 
-export { readFaults, requireSurvivable } from './faults/faults.ts';
-export type { Fault, Scene, Struck } from './faults/scene.ts';
-export { type LimitOptions, measureLimit } from './limit/measure-limit.ts';
-export { renderReport, writeReport } from './report/page.ts';
+export { readFaults, requireSurvivable } from './conditions/faults/faults.ts';
+export type { Fault, Scene, Struck } from './conditions/faults/scene.ts';
 export type {
   BenchResult,
   ConflictCounts,
@@ -31,6 +29,8 @@ export type {
   Timeouts,
   Variant,
   WriteAudit,
-} from './result.ts';
-export { measureRuns } from './run/measure-runs.ts';
-export type { RunConditions, RunOptions } from './run/plan.ts';
+} from './measurement/result.ts';
+export { renderReport, writeReport } from './output/report/page.ts';
+export { type LimitOptions, measureLimit } from './runner/limit/measure-limit.ts';
+export { measureRuns } from './runner/run/measure-runs.ts';
+export type { RunConditions, RunOptions } from './runner/run/plan.ts';

@@ -1,5 +1,5 @@
 /** A result such as two short runs give, one with a fault. */
-import type { BenchResult, LimitRow, RunResult, TimelineSlice } from '../src/result.ts';
+import type { BenchResult, LimitRow, RunResult, TimelineSlice } from '../src/measurement/result.ts';
 
 const latencyMs = { p50: 1.25, p90: 2, p99: 7.125, p999: 290, max: 292.4 };
 

@@ -4,7 +4,7 @@
  */
 import type { Cluster } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
-import type { OperationCost } from '../result.ts';
+import type { OperationCost } from './result.ts';
 
 /** Totals since the node's thread started. */
 export interface NodeCounters {

@@ -2,8 +2,8 @@
 import type { Observer } from '@quorate/consensus/internal';
 import { type Clock, CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import type { FaultRecord, Outage, RunResult } from '../result.ts';
 import { outageMin } from './outages.ts';
+import type { FaultRecord, Outage, RunResult } from './result.ts';
 
 /** Times count from the start of the run. */
 export interface SlowSync {

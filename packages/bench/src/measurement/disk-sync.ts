@@ -3,9 +3,9 @@ import { closeSync, fdatasyncSync, fsyncSync, openSync, writeSync } from 'node:f
 import { join } from 'node:path';
 import { type Clock, systemClock } from '@quorate/core';
 import { asDiskError } from '@quorate/storage';
-import { withTemporaryDirectory } from '../cleanup.ts';
-import type { DiskSync } from '../result.ts';
+import { withTemporaryDirectory } from '../platform/cleanup.ts';
 import { LatencyHistogram } from './histogram.ts';
+import type { DiskSync } from './result.ts';
 
 const writeBytes = 4_096;
 const syncsMax = 100;

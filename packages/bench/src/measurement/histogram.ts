@@ -2,7 +2,7 @@
  * Counts latencies from one microsecond to ten minutes, exact to three digits.
  */
 import { build, type Histogram } from 'hdr-histogram-js';
-import type { LatencyPercentile, LatencySummary } from '../result.ts';
+import type { LatencyPercentile, LatencySummary } from './result.ts';
 
 const highestMicroseconds = 600_000_000;
 const percentiles = [1, 10, 25, 50, 75, 90, 95, 98, 99, 99.5, 99.8, 99.9, 99.95, 99.99];

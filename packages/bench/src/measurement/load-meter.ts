@@ -8,15 +8,15 @@
  * counted at first, and recorded all at once.
  */
 import { invariant } from '@quorate/core';
-import type { Meter, Outcome } from '../load/workload.ts';
+import { LatencyHistogram } from './histogram.ts';
+import type { Meter, Outcome } from './load/workload.ts';
 import type {
   LatencyPercentile,
   LatencySummary,
   OperationCounts,
   TimelineSecond,
   TimelineSlice,
-} from '../result.ts';
-import { LatencyHistogram } from './histogram.ts';
+} from './result.ts';
 import { type Silence, SilenceLog } from './silences.ts';
 
 const sliceMs = 100;

@@ -5,8 +5,8 @@
  * of the result.
  */
 import type { Clock } from '@quorate/core';
-import type { RunResult } from '../result.ts';
 import { LoadMeter, type MeteredLoad } from './load-meter.ts';
+import type { RunResult } from './result.ts';
 
 /** Enough for V8 to optimize the code under many calls. Under few it takes some 20 s. */
 export const warmUpMsDefault = 1_500;

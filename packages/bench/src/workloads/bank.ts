@@ -6,7 +6,7 @@
  * transfers.
  */
 import { seededRandom } from '@quorate/core';
-import { countError, outcomeOfError, type Workload } from '../load/workload.ts';
+import { countError, outcomeOfError, type Workload } from '../measurement/load/workload.ts';
 import { type Account, BankAuditor } from './bank-auditor.ts';
 import { CountedTransactions, type KeyAccess, type TransactionalStore } from './counted-transactions.ts';
 import { type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';

@@ -1,8 +1,8 @@
 /** The workload `files`: the reads and writes of `register` as `readFile` and `writeFile`, with every byte checked. */
 import { hasCode } from '@quorate/core';
 import { Files, filesGroupName, servicesGroupName } from '@quorate/services';
-import type { DrawnOperation, RegisterCalls } from '../load/register-workload.ts';
-import { carryOut, countError, outcomeOfError, type Workload } from '../load/workload.ts';
+import type { DrawnOperation, RegisterCalls } from '../measurement/load/register-workload.ts';
+import { carryOut, countError, outcomeOfError, type Workload } from '../measurement/load/workload.ts';
 import { type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';
 import { registerLoad } from './register-load.ts';
 

@@ -5,10 +5,10 @@
 
 import type { Cluster, ClusterOptions, Consistency, Group } from '@quorate/consensus';
 import type { History } from '@quorate/simulation';
-import type { AppModules } from '../app/app-modules.ts';
-import type { Meter, Workload } from '../load/workload.ts';
-import type { ConflictCounts, Layout, MigrationRecord, WriteAudit } from '../result.ts';
-import type { Verdict } from '../verification/verify.ts';
+import type { Meter, Workload } from '../measurement/load/workload.ts';
+import type { ConflictCounts, Layout, MigrationRecord, WriteAudit } from '../measurement/result.ts';
+import type { AppModules } from './app/app-modules.ts';
+import type { Verdict } from './verification/verify.ts';
 
 /** A workload uses those that apply to it. */
 export interface WorkloadSettings extends Layout {

@@ -1,7 +1,7 @@
 /** All workloads, by name. */
 
 import { optionInvalid } from '@quorate/core';
-import { appKind } from '../app/app-workload.ts';
+import { appKind } from './app/app-workload.ts';
 import { bankKind } from './bank.ts';
 import { filesKind } from './files.ts';
 import type { WorkloadKind } from './kind.ts';

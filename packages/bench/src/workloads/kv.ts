@@ -1,9 +1,9 @@
 /** The workload `kv`: the operations of `register` as `get`, `put` and `put` with `ifRevision`. */
 import type { Consistency } from '@quorate/consensus';
 import { hasCode } from '@quorate/core';
-import type { DrawnOperation, RegisterCalls } from '../load/register-workload.ts';
-import { countError, outcomeOfError, type Workload } from '../load/workload.ts';
-import type { WriteAudit } from '../result.ts';
+import type { DrawnOperation, RegisterCalls } from '../measurement/load/register-workload.ts';
+import { countError, outcomeOfError, type Workload } from '../measurement/load/workload.ts';
+import type { WriteAudit } from '../measurement/result.ts';
 import { type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';
 import { registerLoad } from './register-load.ts';
 import { RevisionLedger } from './revision-ledger.ts';

@@ -1,6 +1,6 @@
 /** How the store of a workload is spread over shards and nodes: defaults, and what cannot be combined. */
 import { optionInvalid } from '@quorate/core';
-import type { Layout } from '../result.ts';
+import type { Layout } from '../measurement/result.ts';
 import type { WorkloadKind } from './kind.ts';
 
 /** As the options give it. There is a run for each item of a list. */

@@ -5,7 +5,7 @@
  */
 import { seededRandom } from '@quorate/core';
 import type { ListOperation } from '@quorate/simulation';
-import { countError, type Outcome, outcomeOfError, type Workload } from '../load/workload.ts';
+import { countError, type Outcome, outcomeOfError, type Workload } from '../measurement/load/workload.ts';
 import { CountedTransactions, type KeyAccess, type TransactionalStore } from './counted-transactions.ts';
 import { type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';
 import { ListHistory } from './list-history.ts';

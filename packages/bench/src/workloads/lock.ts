@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Clock, seededRandom, systemClock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Locks } from '@quorate/services';
-import { countError, outcomeOfError } from '../load/workload.ts';
+import { countError, outcomeOfError } from '../measurement/load/workload.ts';
 import { ExclusionMonitor, type Grant } from './exclusion-monitor.ts';
 import { type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';
 import { openStore } from './store.ts';

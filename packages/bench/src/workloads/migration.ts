@@ -1,7 +1,8 @@
 /** The workload `migration`: the load of `kv` on a filled store, while a node joins and takes its share of the shards. */
-import { Rebalancing } from '../migration/rebalancing.ts';
+
 import { type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';
 import { type KvStore, keyName, kvLoad } from './kv.ts';
+import { Rebalancing } from './migration/rebalancing.ts';
 import { openStore } from './store.ts';
 import { afterFinalReads, callForEach, numbersBelow } from './whole-store.ts';
 

@@ -4,7 +4,7 @@
  */
 import { seededRandom } from '@quorate/core';
 import { HistoryRecorder, numberedKeys } from '@quorate/simulation';
-import { distinctTexts, preparedTexts } from '../load/register-command.ts';
+import { distinctTexts, preparedTexts } from '../measurement/load/register-command.ts';
 import {
   type DrawnOperation,
   paddedValues,
@@ -13,10 +13,10 @@ import {
   recordedWorkload,
   registerOperations,
   type TextIn,
-} from '../load/register-workload.ts';
-import type { Workload } from '../load/workload.ts';
-import { verify, whyNotJudged } from '../verification/verify.ts';
+} from '../measurement/load/register-workload.ts';
+import type { Workload } from '../measurement/load/workload.ts';
 import type { Evidence, Load, WorkloadSettings } from './kind.ts';
+import { verify, whyNotJudged } from './verification/verify.ts';
 
 /**
  * Room for a minute and more at full speed. Growing a history copies hundreds of megabytes in the thread of the

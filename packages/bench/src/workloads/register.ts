@@ -1,11 +1,11 @@
 /** The workload `register`: the bench's own state machine, which does as little as one can. */
 import type { Cluster } from '@quorate/consensus';
+import { auditWrites } from '../measurement/account.ts';
 import {
   type RegisterCluster,
   type RegisterWorkloadOptions,
   registerWorkload,
-} from '../load/register-workload.ts';
-import { auditWrites } from '../outage/account.ts';
+} from '../measurement/load/register-workload.ts';
 import { type Evidence, type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';
 import { registerLoad } from './register-load.ts';
 import { instantAnswers } from './stand-in.ts';
@@ -17,8 +17,8 @@ export const registerKind: WorkloadKind = {
   hasHistory: true,
   clusterOptions: ({ measuresOutages }) => ({
     stateMachine: measuresOutages
-      ? new URL('../outage/tallied-registers.js', import.meta.url)
-      : new URL('../load/register-machine.js', import.meta.url),
+      ? new URL('../measurement/load/tallied-registers.js', import.meta.url)
+      : new URL('../measurement/load/register-machine.js', import.meta.url),
   }),
   async open(cluster, settings) {
     await cluster.query(0, unhurried);

@@ -4,8 +4,8 @@
  * A history shows a lost write only if somebody reads the key in time, and a watch would change the load. But a store
  * that forgets a write gives its revision away again, and one that doubles a write uses a revision that no client hears of.
  */
-import { addAudits } from '../outage/account.ts';
-import type { WriteAudit } from '../result.ts';
+import { addAudits } from '../measurement/account.ts';
+import type { WriteAudit } from '../measurement/result.ts';
 
 export class RevisionLedger {
   readonly #shards: readonly ShardLedger[];

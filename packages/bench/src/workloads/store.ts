@@ -1,7 +1,7 @@
 /** Opens the store that all services of a cluster share, and finds the groups of its shards. */
 import type { Cluster } from '@quorate/consensus';
 import { Kv, servicesGroupName } from '@quorate/services';
-import type { Layout } from '../result.ts';
+import type { Layout } from '../measurement/result.ts';
 import { type LoadedGroup, unhurried } from './kind.ts';
 
 /** @param firstKey one that the load uses; `group` is that of its shard */

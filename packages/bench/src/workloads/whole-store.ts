@@ -1,7 +1,7 @@
 /** Work on all keys of a store: filling it before a load, and reading it afterwards. */
 import { CodedError } from '@quorate/core';
-import { writesAtFault } from '../outage/account.ts';
-import type { WriteAudit } from '../result.ts';
+import { writesAtFault } from '../measurement/account.ts';
+import type { WriteAudit } from '../measurement/result.ts';
 import type { Evidence } from './kind.ts';
 
 const callsAtOnce = 256;

@@ -1,9 +1,9 @@
 /** Starts a cluster for a workload, and stops it afterwards. */
 
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
-import { withStarted } from '../cleanup.ts';
-import { warningsOf } from '../load/workload.ts';
-import type { RunResult } from '../result.ts';
+import { warningsOf } from '../measurement/load/workload.ts';
+import type { RunResult } from '../measurement/result.ts';
+import { withStarted } from '../platform/cleanup.ts';
 import type { Evidence, OpenWorkload, WorkloadKind, WorkloadSettings } from './kind.ts';
 
 export interface EndedLoad extends Pick<RunResult, 'conflicts' | 'migration'> {

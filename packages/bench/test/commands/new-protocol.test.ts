@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { newProtocolCommand, writeProject } from '../../src/new-protocol/command.ts';
-import { writeFolder } from '../../src/new-protocol/project-folder.ts';
+import { newProtocolCommand, writeProject } from '../../src/commands/new-protocol/command.ts';
+import { writeFolder } from '../../src/commands/new-protocol/project-folder.ts';
 import { temporaryDirectory } from '../start-bench.ts';
 
 const gitUrl = 'git+https://example.com/quorate.git';

@@ -1,10 +1,10 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { compareCommand } from '../../src/compare/command.ts';
-import { runCommand } from '../../src/run/command.ts';
-import { simCommand } from '../../src/sim/command.ts';
-import { checkCommand } from '../../src/verification/command.ts';
+import { checkCommand } from '../../src/commands/check/command.ts';
+import { compareCommand } from '../../src/commands/compare/command.ts';
+import { runCommand } from '../../src/commands/run/command.ts';
+import { simCommand } from '../../src/commands/sim/command.ts';
 import { sampleResult } from '../sample-result.ts';
 import { temporaryDirectory } from '../start-bench.ts';
 

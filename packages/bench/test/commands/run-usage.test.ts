@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runCommand } from '../../src/run/command.ts';
+import { runCommand } from '../../src/commands/run/command.ts';
 
 /** Parses as the command line does; what is refused, is refused before anything starts. */
 async function refusal(...args: readonly string[]): Promise<string> {

@@ -3,9 +3,9 @@ import { observerOf } from '@quorate/consensus/internal';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { collectSlowSyncs, type SlowSync, withDiskPauses } from '../../src/measurement/disk-pauses.ts';
-import { headlineOf } from '../../src/report/headline.ts';
-import { renderReport } from '../../src/report/page.ts';
-import { resultText, summaryText } from '../../src/terminal/run-text.ts';
+import { headlineOf } from '../../src/output/report/headline.ts';
+import { renderReport } from '../../src/output/report/page.ts';
+import { resultText, summaryText } from '../../src/output/terminal/run-text.ts';
 import { sampleResult, sampleRun } from '../sample-result.ts';
 
 const stateMachine = new URL('simulated:machine');

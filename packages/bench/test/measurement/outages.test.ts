@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { compareResults, longestGapMs } from '../../src/compare/comparison.ts';
-import { runsCsv } from '../../src/csv.ts';
 import { LoadMeter } from '../../src/measurement/load-meter.ts';
 import { withOutages } from '../../src/measurement/outages.ts';
-import { renderReport } from '../../src/report/page.ts';
-import { resultText, summaryText } from '../../src/terminal/run-text.ts';
+import { compareResults, longestGapMs } from '../../src/output/compare/comparison.ts';
+import { runsCsv } from '../../src/output/csv.ts';
+import { renderReport } from '../../src/output/report/page.ts';
+import { resultText, summaryText } from '../../src/output/terminal/run-text.ts';
 import { sampleResult, sampleRun } from '../sample-result.ts';
 
 /** One client writes for 3 s. `slow` holds the latencies that differ from `usualMs`, by the time of sending. */

@@ -1,7 +1,7 @@
 /** Cases of the checks that a short load does not reach. */
 
 import { expect, test } from 'vitest';
-import { countCopies, migrationFault } from '../../src/migration/copies.ts';
+import { countCopies, migrationFault } from '../../src/measurement/shard-copies.ts';
 import { ExclusionMonitor } from '../../src/workloads/exclusion-monitor.ts';
 import { RevisionLedger } from '../../src/workloads/revision-ledger.ts';
 

@@ -1,9 +1,9 @@
 import type { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
-import { carryOut } from '../../src/load/workload.ts';
-import { planRuns, type RunPlan, settingsOf } from '../../src/run/plan.ts';
+import { carryOut } from '../../src/measurement/load/workload.ts';
+import { planRuns, type RunPlan, settingsOf } from '../../src/runner/run/plan.ts';
 import { registerKind } from '../../src/workloads/register.ts';
-import { registerOptions } from '../run/register-options.ts';
+import { registerOptions } from '../runner/run/register-options.ts';
 
 test.each([true, false])('with spread %s, that is what a read asks of the cluster', async (spread) => {
   let asked: { readonly spread?: boolean } = {};

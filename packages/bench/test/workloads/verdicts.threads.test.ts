@@ -5,7 +5,7 @@ import { Cluster } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { Files, Kv, Locks } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { carryOut } from '../../dist/load/workload.js';
+import { carryOut } from '../../dist/measurement/load/workload.js';
 import { bankLoad } from '../../dist/workloads/bank.js';
 import type { TransactionalStore } from '../../dist/workloads/counted-transactions.js';
 import { type FileStore, filesLoad } from '../../dist/workloads/files.js';

@@ -1,7 +1,7 @@
 /** An instance in a process of its own, which can be killed and frozen. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { killIfLeft } from '../../../bench/dist/watchdog.js';
+import { killIfLeft } from '../../../bench/dist/platform/watchdog.js';
 
 export class Child implements AsyncDisposable {
   /** Resolves when it has opened its actors. */

@@ -4,9 +4,13 @@ import { randomInt } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '../../../../bench/dist/free-ports.js';
-import { startMember } from '../../../../bench/dist/peers/member-processes.js';
-import { createData, planPostgres, postgresServerIn } from '../../../../bench/dist/peers/postgres-server.js';
+import { startMember } from '../../../../bench/dist/commands/peers/member-processes.js';
+import {
+  createData,
+  planPostgres,
+  postgresServerIn,
+} from '../../../../bench/dist/commands/peers/postgres-server.js';
+import { freePorts } from '../../../../bench/dist/platform/free-ports.js';
 import { password } from '../../../../consensus/test/platform/stores/postgres/real-postgres.ts';
 import { serverPidIn } from '../cpu-time.ts';
 import { onRows, type Site } from '../site.ts';

@@ -5,12 +5,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
-import { etcdServer, etcdVersion, planEtcdMembers } from '../../../../../bench/dist/peers/etcd-members.js';
+import {
+  etcdServer,
+  etcdVersion,
+  planEtcdMembers,
+} from '../../../../../bench/dist/commands/peers/etcd-members.js';
 import {
   type Member,
   type MemberPlan,
   startMember,
-} from '../../../../../bench/dist/peers/member-processes.js';
+} from '../../../../../bench/dist/commands/peers/member-processes.js';
 import type { EtcdOptions } from '../../../../src/platform/stores/etcd-options.ts';
 
 const execute = promisify(execFile);

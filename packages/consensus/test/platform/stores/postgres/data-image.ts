@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { Server } from '../../../../../bench/dist/peers/member-processes.js';
-import { createData, postgresServerIn } from '../../../../../bench/dist/peers/postgres-server.js';
+import type { Server } from '../../../../../bench/dist/commands/peers/member-processes.js';
+import { createData, postgresServerIn } from '../../../../../bench/dist/commands/peers/postgres-server.js';
 
 async function pipe(
   { env, options }: Server,

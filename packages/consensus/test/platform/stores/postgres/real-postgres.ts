@@ -3,14 +3,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { freePorts } from '../../../../../bench/dist/free-ports.js';
-import { type Member, type Server, startMember } from '../../../../../bench/dist/peers/member-processes.js';
+import {
+  type Member,
+  type Server,
+  startMember,
+} from '../../../../../bench/dist/commands/peers/member-processes.js';
 import {
   planPostgres,
   postgresPassword,
   postgresServerIn,
   runTool,
-} from '../../../../../bench/dist/peers/postgres-server.js';
+} from '../../../../../bench/dist/commands/peers/postgres-server.js';
+import { freePorts } from '../../../../../bench/dist/platform/free-ports.js';
 import { createImage, unpackImage } from './data-image.ts';
 
 export { eventually, patient } from '../etcd/real-etcd.ts';

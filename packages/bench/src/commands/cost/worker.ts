@@ -1,0 +1,61 @@
+/** The process in which one operation is counted, on a new cluster. Its parent kills it afterwards. */
+import { BroadcastChannel } from 'node:worker_threads';
+import { Cluster } from '@quorate/consensus';
+import { CodedError, inTime, systemClock } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
+import { answerRequests } from '../../platform/called-process.ts';
+import { quietLog } from '../../platform/quiet-log.ts';
+import { type Counted, perOperation, type ThreadCounts } from './counts.ts';
+import { type Operation, type OperationName, operations } from './operations.ts';
+import { channels, takeCounts } from './probe.ts';
+
+const nodes = 3;
+const warmUpWaves = 16;
+const reportMsMax = 60_000;
+
+/** Heartbeats are rare, because they make the counts depend on time. Rarer ones would delay the first election. */
+const timing = { heartbeatMs: 500, electionTimeoutMs: [1_200, 1_500] } as const;
+
+async function count(algorithm: string, name: OperationName, directory: string): Promise<Counted> {
+  const { prepare, waveSize, waves, ...options }: Operation = operations[name];
+  const stateMachine = new URL('../../measurement/load/register-machine.js', import.meta.url);
+  const storage = { directory };
+  const call = await prepare(
+    await Cluster.start({ algorithm, nodes, stateMachine, storage, log: quietLog, ...timing, ...options }),
+  );
+  const run = async (times: number): Promise<void> => {
+    for (let wave = 0; wave < times; wave++)
+      await Promise.all(Array.from({ length: waveSize }, (_, at) => call(at)));
+  };
+  await run(warmUpWaves);
+  await countsOfNodes();
+  const busy = await countsDuring(() => run(waves));
+  const rest = () => countsDuring(() => pause(systemClock, timing.heartbeatMs));
+  return perOperation(busy, [await rest(), await rest()], waves * waveSize);
+}
+
+/** The nodes count since their last report. This thread leaves out the work of receiving those reports. */
+async function countsDuring(work: () => Promise<void>): Promise<ThreadCounts[]> {
+  takeCounts(() => {});
+  await work();
+  return [await new Promise(takeCounts), ...(await countsOfNodes())];
+}
+
+function countsOfNodes(): Promise<ThreadCounts[]> {
+  const [request, report] = [new BroadcastChannel(channels.request), new BroadcastChannel(channels.report)];
+  const all = new Promise<ThreadCounts[]>((resolve) => {
+    const threads: ThreadCounts[] = [];
+    report.onmessage = (message) => {
+      if (threads.push((message as { data: ThreadCounts }).data) === nodes) resolve(threads);
+    };
+  });
+  request.postMessage(null);
+  request.close();
+  return inTime(systemClock, reportMsMax, all, () => {
+    throw new CodedError('ERR_ASK_TIMEOUT', `a node did not report its counts within ${reportMsMax} ms`);
+  }).finally(() => report.close());
+}
+
+export type Requests = { readonly count: typeof count };
+
+answerRequests({ count });

@@ -1,0 +1,67 @@
+/** What `study --paper` knows about a published experiment, and how figures are taken from its results. */
+import { invariant } from '@quorate/core';
+import { longestOutageMs } from '../../../measurement/outages.ts';
+import type { RunResult } from '../../../measurement/result.ts';
+import { groupedBy, median } from '../../../measurement/samples.ts';
+import type { Bar, BarChart } from '../../../output/charts/bar-chart.ts';
+
+export interface Claim {
+  readonly published: string;
+  readonly measured: string;
+  readonly agrees: boolean;
+}
+
+export interface Finding {
+  readonly chart: BarChart;
+  readonly claims: readonly Claim[];
+}
+
+export interface Paper<Result = unknown> {
+  readonly name: string;
+  readonly source: string;
+  readonly url: string;
+  /** Whether the claims are results that the source has published, or what we expect from its argument. */
+  readonly basis: 'published' | 'expected';
+  /** Our conditions, and how they differ from the published ones. */
+  readonly setup: string;
+  /** Arguments of `quorate-bench`, without `--simulated` and `--seed`. */
+  commands(repeats: number): readonly string[];
+  /** @param results what each command wrote to `--json` */
+  evaluate(results: readonly Result[]): Finding;
+}
+
+/** Combines the samples of each bar into their median and range. */
+export function medianBars(samples: readonly Bar[]): Bar[] {
+  return groupedBy(samples, ({ group, name }) => `${group}/${name}`).map((alike) => {
+    const all = alike.map((sample) => sample.ms ?? Number.POSITIVE_INFINITY);
+    const finite = (ms: number): Bar['ms'] => (Number.isFinite(ms) ? ms : null);
+    return {
+      ...alike[0],
+      ms: finite(median(all)),
+      rangeMs: [finite(Math.min(...all)), finite(Math.max(...all))],
+    };
+  });
+}
+
+export function msOf(bars: readonly Bar[], group: string, name: string): Bar['ms'] {
+  const bar = bars.find((one) => one.group === group && one.name === name);
+  invariant(bar !== undefined, `the experiment has measured ${name} in ${group}`);
+  return bar.ms;
+}
+
+export function isShorter(ms: Bar['ms'], otherMs: Bar['ms']): boolean {
+  return ms !== null && (otherMs === null || ms < otherMs);
+}
+
+/** The longest outage after the only fault of a run. It is a stall if writes resumed only when the fault ended. */
+export function outageBar({ algorithm, faults: [fault] }: RunResult): Bar {
+  invariant(fault !== undefined, 'the fault of an experiment is injected');
+  const { kind, atMs, healedAtMs, firstAckAfterMs } = fault;
+  const hasResumed = isShorter(firstAckAfterMs, healedAtMs && healedAtMs - atMs);
+  return { group: kind, name: algorithm, ms: hasResumed ? longestOutageMs([fault]) : null };
+}
+
+export function showSeeds(runs: readonly RunResult[]): string {
+  const { size } = new Set(runs.map(({ repeat }) => repeat));
+  return size === 1 ? 'one seed' : `median and range of ${size} seeds`;
+}

@@ -1,0 +1,67 @@
+/** Delays the links between the nodes of a cluster. The clients' links are not delayed. */
+import { type Cluster, defaultTuning } from '@quorate/consensus';
+import { CodedError, optionInvalid } from '@quorate/core';
+import type { LinkDelay, RunResult } from '../../measurement/result.ts';
+import type { LoadedGroup } from '../../workloads/kind.ts';
+import type { Scene } from '../faults/faults.ts';
+
+/** @throws CodedError `ERR_OPTION_INVALID` if a matrix is for another number of nodes */
+export function delayMatrix(delay: LinkDelay, nodes: number): readonly (readonly number[])[] {
+  if (typeof delay === 'number') {
+    const places = Array.from({ length: nodes }, (_, at) => at);
+    return places.map((from) => places.map((to) => (from === to ? 0 : delay)));
+  }
+  if (delay.length === nodes) return delay;
+  throw optionInvalid('--nodes', nodes, `${delay.length}, the number of rows in the matrix of --latency`);
+}
+
+/**
+ * A round trip that is longer than a heartbeat looks like a lost message, and a still longer one like a lost leader. So
+ * the timeouts are multiplied until a heartbeat outlasts every round trip, as an operator would tune them.
+ * @returns undefined if the defaults are long enough
+ */
+export function timeoutsFor(delay: LinkDelay, nodes: number): RunResult['timeouts'] {
+  const matrix = delayMatrix(delay, nodes);
+  const roundTripsMs = matrix.flatMap((row, from) => row.map((ms, to) => ms + (matrix[to]?.[from] ?? 0)));
+  const { heartbeatMs, electionTimeoutMs } = defaultTuning;
+  const factor = Math.floor(Math.max(...roundTripsMs) / heartbeatMs) + 1;
+  if (factor === 1) return undefined;
+  const [min, max] = electionTimeoutMs;
+  return { electionTimeoutMs: [factor * min, factor * max], heartbeatMs: factor * heartbeatMs };
+}
+
+/** With unequal delays the leader's place decides the latency, so every algorithm gets the same leader. */
+export async function leadFromFirstNode(group: LoadedGroup): Promise<void> {
+  const { leader, members } = group.status();
+  const [first] = members;
+  if (first === undefined || leader === first) return;
+  try {
+    await group.transferLeadership(first);
+  } catch (error) {
+    // A custom protocol may not support a transfer. The result names the node that led instead.
+    if (!(error instanceof CodedError)) throw error;
+  }
+}
+
+/** Resolves with the faults of the cluster, whose `heal` ends partitions but keeps the delays. */
+export async function delayLinks(cluster: Cluster, delay: LinkDelay): Promise<Scene['faults']> {
+  const { faults } = cluster;
+  const { members } = cluster.status();
+  const matrix = delayMatrix(delay, members.length);
+  const links = members.flatMap((from, row) =>
+    members.flatMap((to, column) => (from === to ? [] : { from, to, delayMs: matrix[row]?.[column] ?? 0 })),
+  );
+  const connect = async (): Promise<void> => {
+    await Promise.all(links.map((link) => faults.link({ ...link, partitioned: false })));
+  };
+  await connect();
+  return {
+    kill: (node) => faults.kill(node),
+    restart: (node) => faults.restart(node),
+    pause: (node) => faults.pause(node),
+    resume: (node) => faults.resume(node),
+    partition: (groups) => faults.partition(groups),
+    link: (settings) => faults.link(settings),
+    heal: connect,
+  };
+}

@@ -1,0 +1,72 @@
+/** Reads `NAME:key=value:...`, an item of `--algorithm`. */
+import { existsSync } from 'node:fs';
+import { defaultTuning } from '@quorate/consensus';
+import { optionInvalid } from '@quorate/core';
+import { algorithmSource } from '@quorate/simulation';
+import { algorithmsOption, choice, listOf, sizeBytes, wholeNumber } from '../../platform/options.ts';
+import { sourceOf } from './variant.ts';
+
+const onOrOff = (key: string, text: string) => choice(key, text, ['on', 'off']);
+
+const readers = new Map<string, (key: string, text: string) => string | number>([
+  ['pre-vote', onOrOff],
+  ['check-quorum', onOrOff],
+  ['lease', onOrOff],
+  ['spare', onOrOff],
+  ['in-flight', (key, text) => wholeNumber(key, text, { min: 1, max: 1_024 })],
+  ['append-bytes', (key, text) => sizeBytes(key, text, { min: 1, max: defaultTuning.appendBytesMax })],
+  ['accept-quorum', (key, text) => wholeNumber(key, text, { min: 1, max: 31 })],
+]);
+
+/** A custom protocol accepts any key. */
+const keysByAlgorithm = new Map([
+  // Raft elects by majority, so a smaller quorum for writes could lose them.
+  ['raft', [...readers.keys()].filter((key) => key !== 'accept-quorum')],
+  ['multi-paxos', [...readers.keys()]],
+  ['omni-paxos', ['in-flight', 'append-bytes']],
+]);
+
+export const variantNotes = `Variants:
+  --algorithm raft,raft:pre-vote=off:in-flight=1 compares Raft with a variant.
+    pre-vote=off       start an election without asking whether it can be won
+    check-quorum=off   keep leading without hearing from a quorum
+    lease=off          confirm each read with a quorum, as on several machines
+    spare=off          send each entry to all followers at once; implied by
+                       --latency, --simulated and a protocol that lacks it
+    in-flight=COUNT    replication messages in flight to one follower
+    append-bytes=SIZE  payload of one replication message
+    accept-quorum=N    flexible quorums: acceptors that must accept a write
+  A custom protocol accepts any key, and receives them in options.variant.`;
+
+/** `--algorithm` of a command that accepts variants. */
+export const variantsOption = () =>
+  algorithmsOption().argParser((text) => listOf('--algorithm', text, readVariant));
+
+/**
+ * @returns the algorithm as a cluster takes it
+ * @throws CodedError `ERR_OPTION_INVALID`
+ */
+export function readVariant(option: string, text: string): string {
+  const [name, pairs] = splitSettings(text);
+  const base = algorithmSource(option, name);
+  const keys = keysByAlgorithm.get(name);
+  const settings: Record<string, string> = {};
+  for (const pair of pairs) {
+    const [, key = '', value] = /^([^=]*)(?:=(.+))?/.exec(pair) ?? [];
+    if (keys?.includes(key) === false)
+      throw optionInvalid(option, text, `for ${name}, the keys ${keys.join(', ')}`);
+    if (value === undefined || Object.hasOwn(settings, key))
+      throw optionInvalid(option, text, 'NAME:key=value:key=value, with each key once');
+    settings[key] = String(readers.get(key)?.(`${option} ${name}:${key}`, value) ?? value);
+  }
+  return sourceOf({ base, settings });
+}
+
+/** A path may contain colons too, so its settings are only the trailing `key=value` parts. */
+function splitSettings(text: string): [name: string, pairs: string[]] {
+  if (existsSync(text)) return [text, []];
+  const [first = '', ...rest] = text.split(':');
+  if (keysByAlgorithm.has(first)) return [first, rest];
+  const at = text.search(/(:[a-z][\w-]*=[^:/\\]*)*$/i);
+  return [text.slice(0, at), text.slice(at).split(':').slice(1)];
+}

@@ -1,0 +1,78 @@
+/** Says whether algorithms that are shown side by side differ beyond noise, or that their runs cannot tell. */
+
+import type { RunResult } from '../../measurement/result.ts';
+import { groupedBy } from '../../measurement/samples.ts';
+import { workloadDefault } from '../../workloads/kinds.ts';
+import { isMixed, showAlgorithm, showLayout, showLoad, showSwept, splitLatencies } from '../figures.ts';
+import { longestGapMs } from './comparison.ts';
+import { holmThreshold, type RatioTest, testRatio } from './significance.ts';
+
+/** One run or trial. */
+export interface Sample {
+  readonly algorithm: string;
+  /** Samples are compared only if these are equal. */
+  readonly conditions: readonly string[];
+  readonly figures: Readonly<Record<string, number | null>>;
+}
+
+const cannotTell = 'One run cannot tell whether a difference is beyond noise.';
+
+/** For a command that measures each algorithm once. Empty for a single algorithm. */
+export function singleRunNoise(algorithms: readonly string[]): string[] {
+  return algorithms.length > 1 ? [cannotTell] : [];
+}
+
+export function runNoise(runs: readonly RunResult[]): string[] {
+  const samples = runs.map((run) => ({
+    algorithm: showAlgorithm(run),
+    conditions: [run.workload ?? workloadDefault, ...showLayout(run), ...showSwept(run), showLoad(run)],
+    figures: {
+      throughput: run.throughputPerSecond,
+      ...(isMixed(run)
+        ? Object.fromEntries(splitLatencies.map(({ name, of }) => [name, of(run)]))
+        : { p50: run.latencyMs.p50, p99: run.latencyMs.p99 }),
+      ...(run.faults.length > 0 && { outage: longestGapMs(run) }),
+    },
+  }));
+  return noiseStatements(samples, '--repeat 5');
+}
+
+/**
+ * Compares each algorithm with the first one under the same conditions, with one correction over all figures.
+ * @param moreSamples the option to suggest if there are too few samples
+ */
+export function noiseStatements(samples: readonly Sample[], moreSamples: string): string[] {
+  const pairs = groupedBy(samples, ({ conditions }) => JSON.stringify(conditions)).flatMap((alike) => {
+    const [{ algorithm, conditions, figures }] = alike;
+    const [baseline = [], ...others] = groupedBy(alike, (sample) => sample.algorithm);
+    const varying = conditions.filter((one) => samples.some((sample) => !sample.conditions.includes(one)));
+    return others.map((other) => ({
+      name: [`${other[0].algorithm} against ${algorithm}`, ...varying].join(', '),
+      isRepeated: Math.max(baseline.length, other.length) > 1,
+      tests: Object.keys(figures).map((figure) => ({ figure, test: testFigure(figure, baseline, other) })),
+    }));
+  });
+  if (pairs.length === 0) return [];
+  if (!pairs.some(({ isRepeated }) => isRepeated)) return [`${cannotTell} Use ${moreSamples}.`];
+  const threshold = holmThreshold(pairs.flatMap(({ tests }) => tests.flatMap(({ test }) => test?.p ?? [])));
+  return pairs.map(
+    ({ name, tests }) =>
+      `${name}: ${tests.map(({ figure, test }) => `${figure} ${verdictOf(test, threshold)}`).join('; ')}.`,
+  );
+}
+
+function testFigure(
+  figure: string,
+  baseline: readonly Sample[],
+  other: readonly Sample[],
+): RatioTest | undefined {
+  const figureOf = ({ figures }: Sample): number => figures[figure] ?? 0;
+  if ([...baseline, ...other].some((sample) => figureOf(sample) <= 0)) return undefined;
+  return testRatio(baseline.map(figureOf), other.map(figureOf));
+}
+
+function verdictOf(test: RatioTest | undefined, threshold: number): string {
+  if (test === undefined) return 'has too little data to tell';
+  if (test.p > threshold) return 'is within noise';
+  return `is ${test.interval[0] * test.interval[1] > 1 ? 'higher' : 'lower'} beyond noise`;
+}

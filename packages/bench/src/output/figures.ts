@@ -1,0 +1,358 @@
+/**
+ * Figures as text, in the same words for the terminal and the HTML report.
+ */
+
+import type { Account } from '../measurement/account.ts';
+import { textBytesMin } from '../measurement/load/register-command.ts';
+import { blindSpotMs, isOfDisk, longestOutageMs, outagesOf } from '../measurement/outages.ts';
+import type {
+  ConflictCounts,
+  FaultRecord,
+  Layout,
+  LinkDelay,
+  Machine,
+  MigrationRecord,
+  RunResult,
+  Simulated,
+  Variant,
+  WriteAudit,
+} from '../measurement/result.ts';
+import { listOptions } from '../runner/run/sweep.ts';
+import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
+
+type Load = Pick<RunResult, 'clients' | 'ratePerSecond'>;
+
+/** Shown where nothing was measured. */
+export const absent = '–';
+
+/** 1234567 as `1,234,567`; below ten with one decimal. */
+export function showCount(value: number): string {
+  const digits = value < 10 && !Number.isInteger(value) ? 1 : 0;
+  return value.toLocaleString('en-US', { maximumFractionDigits: digits });
+}
+
+/** Three significant digits and no more than microseconds: `0.352`, `4.70`, `12.3`, `1,204`. */
+export function showMs(milliseconds: number | null): string {
+  return milliseconds === null ? absent : showThreeDigits(milliseconds);
+}
+
+export function showMicroseconds(microseconds: number | null): string {
+  return microseconds === null ? absent : showThreeDigits(microseconds);
+}
+
+/** Three significant digits even of a small number, since one message or sync can serve thousands of operations. */
+export function showCost(perOperation: number | null | undefined): string {
+  if (perOperation === null || perOperation === undefined) return absent;
+  if (perOperation === 0) return '0';
+  return perOperation < 1 ? perOperation.toPrecision(3) : showThreeDigits(perOperation);
+}
+
+/** 0.1234 as `12.3 %`. */
+export function showShare(ratio: number | null): string {
+  return ratio === null ? absent : `${showThreeDigits(ratio * 100)} %`;
+}
+
+/** `16 B`, `4 KiB`, `7.6 GiB`. */
+export function showBytes(bytes: number): string {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+  const power = bytes < 1 ? 0 : Math.min(Math.floor(Math.log2(bytes) / 10), units.length - 1);
+  const amount = bytes / 2 ** (10 * power);
+  return `${Number.isInteger(amount) ? amount : amount.toFixed(1)} ${units[power]}`;
+}
+
+export function showVerdict(verified: boolean | null): string {
+  if (verified === null) return 'not checked';
+  return verified ? 'yes' : 'NO';
+}
+
+/** What the verdicts of these runs say, such as `linearizable`; `verified` if that differs among them. */
+export function showProperty(runs: readonly Pick<RunResult, 'workload'>[]): string {
+  const [property, other] = new Set(runs.map(({ workload }) => workloadNamed(workload).property));
+  return property !== undefined && other === undefined ? property : 'verified';
+}
+
+/** `raft`, or `multi-paxos, accept quorum 2`. */
+export function showAlgorithm({
+  algorithm,
+  acceptQuorum,
+}: Pick<RunResult, 'algorithm' | 'acceptQuorum'>): string {
+  return acceptQuorum && !algorithm.includes(':accept-quorum=')
+    ? `${algorithm}, accept quorum ${acceptQuorum}`
+    : algorithm;
+}
+
+/** `raft`, with another workload than the default `raft kv`, and with shards `raft bank, 8 shards, span 2`. */
+export function showRunName(run: RunResult): string {
+  const { algorithm, acceptQuorum, workload = workloadDefault, shards, span, repeat } = run;
+  const name = workload === workloadDefault ? algorithm : `${algorithm} ${workload}`;
+  const which = repeat === undefined ? [] : [`repeat ${repeat}`];
+  return [
+    showAlgorithm({ algorithm: name, acceptQuorum }),
+    ...showLayout({ shards, span }),
+    ...showSwept(run),
+    ...which,
+  ].join(', ');
+}
+
+/** `payload 1KiB` for each swept option, but for those that every row shows anyway. */
+export function showSwept({ swept = {} }: Variant): string[] {
+  return Object.entries(swept).flatMap(([name, text]) =>
+    listOptions.includes(name) ? [] : `${name} ${text}`,
+  );
+}
+
+/** How to read a table of repeated runs; nothing without repeats. */
+export function showRepeats(runs: readonly Variant[]): string[] {
+  const repeats = runs.at(-1)?.repeat;
+  if (repeats === undefined) return [];
+  return [
+    `medians of ${repeats} repeats; ± is the standard deviation of the throughput; counts of operations are sums, and a verdict is the worst`,
+  ];
+}
+
+/** A standard deviation as a share of the mean, in percent without the sign. */
+export function showNoise(noise: number | undefined): string {
+  return noise === undefined ? absent : (noise * 100).toFixed(noise < 0.0995 ? 1 : 0);
+}
+
+export function showLayout({ shards, replicas, span, preload }: Layout): string[] {
+  return [
+    ...(shards === undefined ? [] : [`${shards} ${shards === 1 ? 'shard' : 'shards'}`]),
+    ...(replicas === undefined ? [] : [`${replicas} ${replicas === 1 ? 'replica' : 'replicas'}`]),
+    ...(span === undefined ? [] : [`span ${span}`]),
+    ...(preload === undefined ? [] : [`${showCount(preload)} keys preloaded`]),
+  ];
+}
+
+export function showAudit({ acknowledged, lost, doubled }: WriteAudit): string {
+  return `${showCount(acknowledged)} writes acknowledged: ${lost} lost, ${doubled} doubled`;
+}
+
+/** `leader-kill b at 4.0 s: 287 ms`. */
+export function showFault(fault: FaultRecord): string {
+  return `${fault.kind} ${fault.target} at ${showMoment(fault.atMs)}: ${showOutages(fault)}`;
+}
+
+/** The outage that began with a fault, and a later one if that was the longest: `31.0 ms, then 208 ms from 2.6 s`. */
+function showOutages(fault: FaultRecord): string {
+  if (fault.firstAckAfterMs === null) return 'no acknowledgement after it';
+  const outages = outagesOf(fault);
+  const longestMs = longestOutageMs([fault]);
+  const first = outages.find(({ atMs }) => atMs === fault.atMs);
+  const longest = outages.find(({ durationMs }) => durationMs === longestMs);
+  if (longest === undefined || longest === first) return showLongestOutage([fault]);
+  const later = `${longestMs === null ? 'no acknowledgement' : showLongestOutage([fault])} from ${showMoment(longest.atMs)}`;
+  return first === undefined ? later : `${showOutage(first.durationMs)}, then ${later}`;
+}
+
+/** `287 ms`, or `287 ms (disk)` if that outage was a pause of the disk. */
+export function showLongestOutage(faults: readonly FaultRecord[]): string {
+  const longestMs = longestOutageMs(faults);
+  const isDisk = faults.flatMap(outagesOf).some((one) => one.durationMs === longestMs && isOfDisk(one));
+  return `${showOutage(longestMs)}${isDisk ? ' (disk)' : ''}`;
+}
+
+export function showOutage(durationMs: number | null): string {
+  if (durationMs === null) return 'never ended';
+  return durationMs === 0 ? 'no gap' : `${showMs(durationMs)} ms`;
+}
+
+function showMoment(atMs: number): string {
+  return `${(atMs / 1_000).toFixed(1)} s`;
+}
+
+/** `AMD EPYC, 2 cores, 7.6 GiB, linux x64, Node v20.20.2`. */
+export function showMachine({ cpu, cores, memoryBytes, platform, node }: Machine): string {
+  return `${cpu}, ${cores} ${cores === 1 ? 'core' : 'cores'}, ${showBytes(memoryBytes)}, ${platform}, Node ${node}`;
+}
+
+/** The conditions of a run in one line: `3 nodes · disk · 64 outstanding · 16 B values · ...`. */
+export function showConditions(run: RunResult, load = showLoad(run)): string {
+  const { workload = workloadDefault, replicas, preload } = run;
+  return [
+    ...(workload === workloadDefault ? [] : [workload]),
+    `${run.nodes} ${run.nodes === 1 ? 'node' : 'nodes'}`,
+    ...(run.processes === undefined ? [] : [`${run.processes} processes`]),
+    ...showLayout({ replicas, preload }),
+    ...(run.runningCluster ? ['running cluster'] : showStorage(run)),
+    ...(run.linkDelayMs === undefined ? [] : [showLinkDelay(run.linkDelayMs)]),
+    ...(run.timeouts === undefined ? [] : [showElection(run.timeouts)]),
+    load,
+    showOperations(run),
+    ...(run.leaseReads ? ['lease reads allowed'] : []),
+    ...(run.spareFollowers ? ['spare followers'] : []),
+    ...(run.spread && run.reads > 0 ? ['reads spread'] : []),
+    ...(run.warmUpSeconds === undefined ? [] : [showWarmUp(run.warmUpSeconds)]),
+    `${run.durationSeconds.toFixed(1)} s`,
+    ...(workloadNamed(workload).hasHistory
+      ? [run.recorded ? 'history recorded' : 'history not recorded']
+      : []),
+  ].join(' · ');
+}
+
+export const simulatedNote = 'simulated time: CPU time is not modelled';
+
+export function showStorage({
+  storage,
+  simulated,
+}: {
+  readonly storage: string;
+  readonly simulated?: Simulated | undefined;
+}): string[] {
+  if (simulated === undefined) return [storage];
+  return [simulatedNote, storage === 'disk' ? `disk with syncs of ${simulated.syncMs} ms` : storage];
+}
+
+export function showLinkDelay(delay: LinkDelay): string {
+  const all = typeof delay === 'number' ? [delay] : delay.flatMap((row, at) => row.toSpliced(at, 1));
+  return `links delayed by ${[...new Set([Math.min(...all), Math.max(...all)])].join(' to ')} ms`;
+}
+
+export function showElection({ electionTimeoutMs, heartbeatMs }: NonNullable<RunResult['timeouts']>): string {
+  return `election ${electionTimeoutMs.join('-')} ms, heartbeat ${heartbeatMs} ms`;
+}
+
+export function showWarmUp(seconds: number): string {
+  return `warm-up ${seconds} s`;
+}
+
+/** `16 B values · 1,000 keys · writes only`, or what the workload says of itself. */
+export function showOperations(
+  run: Pick<RunResult, 'workload' | 'payloadBytes' | 'keys' | 'reads' | 'consistency'>,
+): string {
+  const keys = `${showCount(run.keys)} ${run.keys === 1 ? 'key' : 'keys'}`;
+  const reads =
+    run.reads === 0 ? 'writes only' : `${+(run.reads * 100).toFixed(1)} % reads, ${run.consistency}`;
+  return (
+    workloadNamed(run.workload).describe?.(run) ?? [showPayload(run.payloadBytes), keys, reads].join(' · ')
+  );
+}
+
+export type SplitLatency = Pick<RunResult, 'readLatencyMs' | 'writeLatencyMs'>;
+
+/** Reads and writes take different paths, so the median of their mix describes neither. */
+export function isMixed({ readLatencyMs, writeLatencyMs }: SplitLatency): boolean {
+  return typeof readLatencyMs?.p50 === 'number' && typeof writeLatencyMs?.p50 === 'number';
+}
+
+/** The figures that are shown for a mixed load, such as `write p50`. */
+export const splitLatencies = (['write', 'read'] as const).flatMap((kind) =>
+  (['p50', 'p99'] as const).map((percentile) => ({
+    name: `${kind} ${percentile}`,
+    of: (row: SplitLatency) => row[`${kind}LatencyMs`]?.[percentile] ?? null,
+  })),
+);
+
+/** What a run adds to its figures, a line for each. */
+export function findingsOf(run: RunResult): string[] {
+  const { registerRatio, baseline, conflicts, migration, audit, faults, runningCluster, shards = 1 } = run;
+  return [
+    ...(registerRatio === undefined
+      ? []
+      : [`${showShare(registerRatio)} of the rate of the bare register machine`]),
+    ...(baseline === undefined
+      ? []
+      : [`${showShare(baseline.ratio)} of the rate with ${showLayout(baseline).join(', ')}`]),
+    ...(run.leaseReads && run.linkDelayMs !== undefined
+      ? [
+          "a read from the leader's lease skips the links; to model separate machines, add :lease=off to the algorithm",
+        ]
+      : []),
+    ...(runningCluster && faults.length === 0 ? ['no outage was seen after the warm-up'] : []),
+    ...(runningCluster?.keysRemoved ? [`the keys under ${runningCluster.prefix} were removed`] : []),
+    ...leaderLines(run),
+    ...conflictLines(conflicts),
+    ...migrationLines(migration),
+    ...(audit === undefined ? [] : [showAudit(audit)]),
+    ...(shards > 1 && (faults.length > 0 || runningCluster)
+      ? ['an acknowledgement of any shard ends a gap; one may have stalled for longer']
+      : []),
+  ];
+}
+
+/** It matters which node leads with a matrix of delays, and when the followers are not equally fit to lead. */
+function leaderLines({ linkDelayMs, faults, runningCluster, leaders = [] }: RunResult): string[] {
+  const kinds = ['lagging-kill', 'quorum-loss', 'constrained-election', 'chained'];
+  const matters =
+    runningCluster !== undefined ||
+    typeof linkDelayMs === 'object' ||
+    faults.some(({ kind }) => kinds.includes(kind));
+  return matters && leaders.length > 0 ? [`led by ${leaders.join(', then ')}`] : [];
+}
+
+function conflictLines(conflicts: ConflictCounts | undefined): string[] {
+  if (conflicts === undefined || conflicts.transactions === 0) return [];
+  const { transactions, reruns } = conflicts;
+  const each = (reruns / transactions).toFixed(2);
+  return [`conflicts: ${showCount(reruns)} re-runs in ${showCount(transactions)} transactions, ${each} each`];
+}
+
+function migrationLines(migration: MigrationRecord | undefined): string[] {
+  if (migration === undefined) return [];
+  const { total, toNewNode, toOtherNodes } = migration.copies;
+  const [calm, moving] = [migration.calmLatencyMs.p99, migration.movingLatencyMs.p99];
+  const ratio = calm && moving ? `: ${(moving / calm).toFixed(2)} times` : '';
+  return [
+    `the new node took ${toNewNode} of ${total} copies (${showShare(toNewNode / total)}) in ${showMs(migration.tookMs)} ms`,
+    toOtherNodes === 0 ? 'no other copy moved' : `${toOtherNodes} moved to other nodes`,
+    `p99 ${showMs(calm)} ms before, ${showMs(moving)} ms during the move${ratio}`,
+  ];
+}
+
+/** What there is to say of the load of `failover` or `swap` beyond its table, indented. */
+export function accountLines(account: Account): string[] {
+  const { conflicts, migrations = [] } = account;
+  const lines = [...conflictLines(conflicts), ...migrations.flatMap(migrationLines), ...notesOf(account)];
+  return lines.map((line) => `  ${line}`);
+}
+
+/** `16 B values`, and of small ones how many bytes are really sent. */
+export function showPayload(payloadBytes: number): string {
+  const values = `${showBytes(payloadBytes)} values`;
+  return payloadBytes < textBytesMin ? `${values}, sent as ${showBytes(textBytesMin)}` : values;
+}
+
+/** What there is to say of a run beyond its figures, a line for each. */
+export function notesOf(
+  run: Pick<RunResult, 'verdictNote' | 'limitNote' | 'errors' | 'rejections' | 'warnings'>,
+): string[] {
+  const { verdictNote, limitNote, errors, rejections = {}, warnings } = run;
+  const countsNote = (title: string, counts: RunResult['errors']): string[] => {
+    const codes = Object.entries(counts).map(([code, count]) => `${showCount(count)} × ${code}`);
+    return codes.length === 0 ? [] : [`${title}: ${codes.join(', ')}`];
+  };
+  return [
+    ...(verdictNote === undefined ? [] : [verdictNote]),
+    ...countsNote('operations that did not end well', errors),
+    ...countsNote('of these, the state machine rejected', rejections),
+    ...(limitNote === undefined ? [] : [limitNote]),
+    ...warnings,
+  ];
+}
+
+export function notesOfRun(run: RunResult): string[] {
+  const intervalMs = blindSpotMs(run);
+  const { faults, slowestSyncMs } = run;
+  return [
+    ...(intervalMs === undefined || faults.length === 0
+      ? []
+      : [`at this --rate, an outage can be missed or wrong by about ${showCount(intervalMs)} ms`]),
+    ...(slowestSyncMs === undefined
+      ? []
+      : [`the disk paused: the slowest sync took ${showMs(slowestSyncMs)} ms`]),
+    ...notesOf(run),
+  ];
+}
+
+/** `64 outstanding`, or `5,000/s due, at most 64 outstanding`; of several runs `1, 64 outstanding`. */
+export function showLoad({ clients, ratePerSecond }: Load, ...others: readonly Load[]): string {
+  const counts = [...new Set([clients, ...others.map((load) => load.clients)])];
+  const outstanding = `${counts.map(showCount).join(', ')} outstanding`;
+  return ratePerSecond === null ? outstanding : `${showCount(ratePerSecond)}/s due, at most ${outstanding}`;
+}
+
+function showThreeDigits(value: number): string {
+  if (value >= 100) return value.toLocaleString('en-US', { maximumFractionDigits: 0 });
+  if (value >= 10) return value.toFixed(1);
+  return value.toFixed(value >= 1 ? 2 : 3);
+}

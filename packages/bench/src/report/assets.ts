@@ -1,6 +1,0 @@
-/** Assets are not compiled. The package ships them in `src`, which is beside `dist`. */
-import { readFileSync } from 'node:fs';
-
-export function ownAsset(name: string): string {
-  return readFileSync(new URL(`../../src/report/assets/${name}`, import.meta.url), 'utf8');
-}

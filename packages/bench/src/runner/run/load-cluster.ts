@@ -1,0 +1,174 @@
+/**
+ * Starts a cluster, puts it under load, strikes it with faults meanwhile, and stops it.
+ */
+import {
+  type Cluster,
+  type ClusterEvents,
+  type ClusterOptions,
+  type ClusterStorage,
+  defaultTuning,
+} from '@quorate/consensus';
+import { observerOf } from '@quorate/consensus/internal';
+import { type Clock, seededRandom } from '@quorate/core';
+import { calmMsOf, injectFaults, type StruckFault, scheduleFaults } from '../../conditions/faults/inject.ts';
+import { delayLinks, leadFromFirstNode } from '../../conditions/latency/delayed-links.ts';
+import { beginCost, readCounters } from '../../measurement/cost.ts';
+import { collectSlowSyncs, type SlowSync } from '../../measurement/disk-pauses.ts';
+import { closedLoop, type LoopOptions, openLoop } from '../../measurement/load/loops.ts';
+import type { Meter } from '../../measurement/load/workload.ts';
+import type { LoadMeter } from '../../measurement/load-meter.ts';
+import { figuresOf, type MeasuredLoad, measureLoad } from '../../measurement/measure-load.ts';
+import type { OperationCost, RunResult } from '../../measurement/result.ts';
+import { withStarted } from '../../platform/cleanup.ts';
+import type { LoadedGroup, OpenWorkload } from '../../workloads/kind.ts';
+import { workloadNamed } from '../../workloads/kinds.ts';
+import { type EndedLoad, withWorkload } from '../../workloads/with-workload.ts';
+import { measureOverload } from './measure-overload.ts';
+import { MemberProcesses } from './member-processes.ts';
+import { type RunPlan, settingsOf, timeoutsOf } from './plan.ts';
+
+export interface LoadedCluster extends EndedLoad {
+  readonly load: MeasuredLoad;
+  readonly struck: readonly StruckFault[];
+  readonly cost: OperationCost | undefined;
+  readonly leaders: readonly string[];
+  readonly slowSyncs?: readonly SlowSync[] | undefined;
+  readonly overload?: RunResult['overload'];
+  /** What the plan cannot know of a cluster that was already running. */
+  readonly observed?: Pick<RunResult, 'algorithm' | 'nodes' | 'shards' | 'faults' | 'runningCluster'>;
+}
+
+/**
+ * @param onBegin called when the load starts, warm-up included
+ * @throws CodedError whatever keeps the cluster from starting, or a fault from being carried out
+ */
+export async function loadCluster(
+  plan: RunPlan,
+  storage: 'memory' | ClusterStorage,
+  onBegin: (clock: Clock) => void,
+  start?: (options: ClusterOptions) => Promise<Cluster>,
+): Promise<LoadedCluster> {
+  const { algorithm, nodes, acceptQuorum, processes = 1, spareFollowers = false } = plan;
+  const load = (members?: MemberProcesses): Promise<LoadedCluster> =>
+    withWorkload(
+      workloadNamed(plan.workload),
+      settingsOf(plan),
+      {
+        algorithm,
+        nodes,
+        storage,
+        spareFollowers,
+        ...timeoutsOf(plan),
+        ...(acceptQuorum !== undefined && { acceptQuorum }),
+      },
+      (cluster, workload) => {
+        onBegin(cluster.clock);
+        return loadWithFaults(plan, { cluster, members }, workload);
+      },
+      members === undefined ? start : (options) => members.start(options),
+    );
+  if (processes === 1) return load();
+  return withStarted(Promise.resolve(new MemberProcesses()), (members) => members.stop(), load);
+}
+
+/** At this part of a run a migration begins: shortly before a single fault strikes. */
+const migratesAt = 0.3;
+/** Over a shorter time, the batches in flight at either end would distort the cost. */
+const costMsMin = 250;
+
+async function loadWithFaults(
+  plan: RunPlan,
+  { cluster, members }: { readonly cluster: Cluster; readonly members: MemberProcesses | undefined },
+  { group, load: { operations }, migration }: OpenWorkload,
+): Promise<Omit<LoadedCluster, keyof EndedLoad>> {
+  const { warmUpMs, durationMs, linkDelayMs } = plan;
+  if (typeof linkDelayMs === 'object') await leadFromFirstNode(group);
+  const faults =
+    linkDelayMs === undefined ? (members ?? cluster).faults : await delayLinks(cluster, linkDelayMs);
+  const nodes = cluster.status().members;
+  const schedule = scheduleFaults(plan.faults, durationMs, {
+    periodMs: (timeoutsOf(plan) ?? defaultTuning).electionTimeoutMs[0],
+    // Repeats in real time share one seed, whereas each simulated repeat has its own.
+    random: seededRandom(plan.seed).fork(`phase ${plan.simulated ? 1 : (plan.repeat ?? 1)}`),
+  });
+  const { clock } = cluster;
+  const ended = new AbortController();
+  let injection: Promise<StruckFault[]> = Promise.resolve([]);
+  let moving: Promise<void> | undefined;
+  let endCost = (): Promise<OperationCost | undefined> => Promise.resolve(undefined);
+  let leaders: readonly string[] = [];
+  let slowSyncs: Promise<SlowSync[]> | undefined;
+  const onBegin = (beganMs: number, meter: Pick<LoadMeter, 'acknowledged'>): void => {
+    leaders = watchLeaders(cluster, group);
+    // A simulated disk never pauses.
+    if (plan.storage === 'disk' && !plan.simulated)
+      slowSyncs = collectSlowSyncs(observerOf(cluster), clock, ended.signal);
+    // The traffic of a migration cannot be told from that of the operations.
+    if (migration === undefined && calmMsOf(schedule) >= costMsMin) {
+      endCost = beginCost({
+        counters: () => members?.counters() ?? readCounters(cluster, nodes, nodes),
+        acknowledged: () => meter.acknowledged,
+        hasDisk: plan.storage === 'disk',
+      });
+    }
+    moving = migration?.run(migratesAt * durationMs);
+    injection = injectFaults({
+      cluster: { faults, processes: members, status: () => group.status() },
+      members: () => cluster.status().members,
+      schedule,
+      isDurable: plan.storage === 'disk',
+      random: seededRandom(plan.seed).fork('faults'),
+      clock,
+      beganMs,
+      signal: ended.signal,
+      // A node that restarts loses its counters.
+      beforeFault: endCost,
+    });
+    // An error is thrown when the load has ended, below. Until then nobody waits for it.
+    void Promise.allSettled([injection, moving]);
+  };
+  const drive = (meter: Meter, timeIsUp: AbortSignal): Promise<void> => {
+    // The load goes on for as long as shards move.
+    const stop = new AbortController();
+    timeIsUp.addEventListener('abort', () => void Promise.allSettled([moving]).then(() => stop.abort()));
+    // Both readings are taken under load, so that the operations in flight at either end cancel out.
+    timeIsUp.addEventListener('abort', () => void Promise.allSettled([endCost()]));
+    return plannedLoop(plan, {
+      workload: operations,
+      meter: migration?.metering(meter) ?? meter,
+      clock,
+      signal: stop.signal,
+    });
+  };
+  const load = await measureLoad({ drive, warmUpMs, durationMs, clock, onBegin });
+  ended.abort();
+  await moving;
+  const loaded = {
+    load,
+    leaders: [...leaders],
+    struck: await injection,
+    cost: await endCost(),
+    slowSyncs: await slowSyncs,
+  };
+  const capacityPerSecond = figuresOf(load).throughputPerSecond;
+  if (plan.overload !== true || capacityPerSecond === 0) return loaded;
+  return {
+    ...loaded,
+    overload: await measureOverload(cluster, operations, { capacityPerSecond, durationMs }),
+  };
+}
+
+export function plannedLoop({ ratePerSecond, clients }: RunPlan, loop: LoopOptions): Promise<void> {
+  if (ratePerSecond === undefined) return closedLoop({ ...loop, clients });
+  return openLoop({ ...loop, ratePerSecond, outstandingMax: clients });
+}
+
+/** A list that grows whenever another node leads the group. */
+export function watchLeaders(cluster: Cluster, group: LoadedGroup): readonly string[] {
+  const { leader } = group.status();
+  const leaders = leader === undefined ? [] : [leader];
+  cluster.on('leader', ({ node, group: number }: ClusterEvents['leader'][0]) => {
+    if (number === group.number && node !== leaders.at(-1)) leaders.push(node);
+  });
+  return leaders;
+}

@@ -1,0 +1,95 @@
+/** The two checks of an app's state machine: the replicas agree, and each acknowledged command was applied once. */
+import { setTimeout } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { Cluster } from '@quorate/consensus';
+import { messageOf } from '@quorate/core';
+import type { WriteAudit } from '../../measurement/result.ts';
+import { unhurried } from '../kind.ts';
+import type { Verdict } from '../verification/verify.ts';
+import type { AuditedCommand, ReplicaReport } from './audited-machine.ts';
+import { auditCommands, type CommandOutcomes } from './command-ledger.ts';
+
+type Finding = Verdict & { readonly audit?: WriteAudit };
+type NamedReport = ReplicaReport & { readonly node: string };
+
+const pollMs = 20;
+
+/** Call this before the load, and the function that it returns after the last command. */
+export function watchReplicas(cluster: Cluster, outcomes: CommandOutcomes): () => Promise<Finding> {
+  // The final status is not enough, because a fault may kill a replica that has diverged.
+  const diverged = new Set<string>();
+  cluster.on('node-failed', ({ node, code }) => {
+    if (code === 'ERR_STATE_DIVERGED') diverged.add(node);
+  });
+  return async () => {
+    const finding = await readReports(cluster).then(
+      (reports) => judge(reports, outcomes, cluster.status().members.length),
+      (error: unknown) => notCompared(messageOf(error)),
+    );
+    if (diverged.size === 0) return finding;
+    return {
+      ...finding,
+      ...disagreement(`${[...diverged].sort().join(', ')} stopped with ERR_STATE_DIVERGED`),
+    };
+  };
+}
+
+async function readReports(cluster: Cluster): Promise<NamedReport[]> {
+  await cluster.propose('seal' satisfies AuditedCommand, unhurried);
+  const running = Object.entries(cluster.status().nodes).filter(
+    ([, { role }]) => role !== 'down' && role !== 'unreachable',
+  );
+  return Promise.all(running.map(([node]) => readReport(cluster, node)));
+}
+
+async function readReport(cluster: Cluster, node: string): Promise<NamedReport> {
+  const deadlineMs = performance.now() + unhurried.timeoutMs;
+  while (performance.now() < deadlineMs) {
+    const report = (await cluster.query(null, { ...unhurried, node })) as ReplicaReport | null;
+    if (report !== null) return { ...report, node };
+    await setTimeout(pollMs);
+  }
+  throw new Error(`snapshot() on ${node} took more than ${unhurried.timeoutMs} ms; add a digest()`);
+}
+
+function judge(reports: readonly NamedReport[], outcomes: CommandOutcomes, members: number): Finding {
+  const [first] = reports;
+  if (first === undefined) return notCompared('none is running');
+  const audit = auditCommands(first.ledger, outcomes);
+  const { lost, doubled, contradicted } = audit;
+  if (lost + doubled + contradicted === 0) return { audit, ...agreementWith(first, reports, members) };
+  const verdictNote = `commands were not applied exactly once: ${lost} lost, ${doubled} doubled, ${contradicted} applied although they failed`;
+  return { audit, verified: false, verdictNote };
+}
+
+function agreementWith(first: NamedReport, reports: readonly NamedReport[], members: number): Verdict {
+  const differingIn = (part: keyof ReplicaReport): string | undefined => {
+    const other = reports.find((report) => !isDeepStrictEqual(report[part], first[part]));
+    return other && `${first.node} and ${other.node}`;
+  };
+  const [ledgers, states] = [differingIn('ledger'), differingIn('fingerprint')];
+  if (ledgers !== undefined) return { verified: false, verdictNote: `${ledgers} applied different commands` };
+  const { source, text } = first.fingerprint;
+  const method = source === 'digest' ? 'digest()' : 'snapshot()';
+  if (source === 'error') return notCompared(text);
+  if (states === undefined) {
+    const down = reports.length < members ? '; the rest were down' : '';
+    return {
+      verified: true,
+      verdictNote: `${reports.length} of ${members} replicas ended with the same ${method}${down}`,
+    };
+  }
+  if (source !== 'stream') return disagreement(`${method} differs between ${states}`);
+  return notCompared(
+    `the snapshot streams of ${states} differ, which equal states can also cause; add a digest()`,
+  );
+}
+
+function disagreement(how: string): Verdict {
+  const advice = 'Check that apply() is deterministic, and that restore() restores the whole state';
+  return { verified: false, verdictNote: `the replicas disagree: ${how}. ${advice}` };
+}
+
+function notCompared(why: string): Verdict {
+  return { verified: null, verdictNote: `the replicas could not be compared: ${why}` };
+}

@@ -1,0 +1,153 @@
+// @module-tag slow
+// @module-tag nightly
+/** `run --state-machine` on real threads: both checks pass for a sound app, and each of them can fail. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Cluster } from '@quorate/consensus';
+import { expect, onTestFinished, test } from 'vitest';
+import { carryOut } from '../../../dist/measurement/load/workload.js';
+import type { BenchResult } from '../../../dist/measurement/result.js';
+import { requireLoadable } from '../../../dist/workloads/app/app-modules.js';
+import { appKind } from '../../../dist/workloads/app/app-workload.js';
+import { cleanExit, startBench, temporaryDirectory } from '../../start-bench.ts';
+
+const consensus = new URL('../../../../consensus/dist/index.js', import.meta.url);
+
+/** @param methods replace those of a counter */
+function writeApp(methods = '', next = '({ index }) => index') {
+  const directory = temporaryDirectory();
+  const app = { stateMachine: join(directory, 'machine.mjs'), commands: join(directory, 'commands.mjs') };
+  writeFileSync(
+    app.stateMachine,
+    `import { defineStateMachine, SnapshotMap } from '${consensus}';
+    export default defineStateMachine({ version: 3 }, () => {
+      let sum = 0;
+      const map = new SnapshotMap();
+      return { apply: (n) => (sum += n), query() {}, snapshot: () => sum, restore(saved) { sum = saved; }, ${methods} };
+    });`,
+  );
+  writeFileSync(app.commands, `let calls = 0; export default ${next};`);
+  return app;
+}
+
+function run({ stateMachine, commands }: ReturnType<typeof writeApp>, options: string) {
+  return startBench<BenchResult>(
+    `run --state-machine ${stateMachine} --commands ${commands} --warm-up 0s ${options}`,
+  ).ended;
+}
+
+async function open(app: ReturnType<typeof writeApp>) {
+  const unused = {
+    keys: 1,
+    payloadBytes: 16,
+    reads: 0,
+    compareAndSets: 0,
+    consistency: 'linearizable',
+  } as const;
+  const settings = { ...unused, app, timeoutMs: 60_000, seed: 1, isRecorded: true, measuresOutages: false };
+  const cluster = await Cluster.start({
+    algorithm: 'raft',
+    nodes: 3,
+    storage: { directory: temporaryDirectory() },
+    ...appKind.clusterOptions?.(settings),
+  });
+  onTestFinished(() => cluster.stop());
+  const { load } = await appKind.open(cluster, settings);
+  const send = (count: number) =>
+    Promise.all(Array.from({ length: count }, (_, client) => carryOut(load.operations, client)));
+  const conclude = async () => {
+    const evidence = await load.conclude();
+    return { ...evidence?.audit, ...(await evidence?.judge()) };
+  };
+  return { cluster, send, conclude };
+}
+
+test('an app that rejects some commands passes on both algorithms while its leader is killed', async () => {
+  const app = writeApp(
+    `apply(n) {
+      if (n === 7) throw new Error('a bug');
+      if (n < 2) throw Object.assign(new Error('too low'), { code: 'TOO_LOW' });
+      return (sum += n);
+    }`,
+    // Only a new instance of this module sends 7 again in the second run.
+    '() => calls++',
+  );
+  const { exit, stdout, result } = await run(
+    app,
+    '--clients 8 --rate 100 --duration 2s --faults leader-kill',
+  );
+  expect(exit).toEqual(cleanExit);
+  const passed = {
+    workload: 'app',
+    verified: true,
+    audit: { lost: 0, doubled: 0 },
+    errors: { ERR_COMMAND_FAILED: 3 },
+    rejections: { TOO_LOW: 2, '(no code)': 1 },
+  };
+  expect(result?.runs).toMatchObject([passed, passed]);
+  expect(stdout).toContain('2 × TOO_LOW');
+  expect(stdout).toContain('One run cannot tell');
+});
+
+test('states that differ fail the run, even if every result agrees', async () => {
+  const { exit, result } = await run(
+    writeApp('apply() { sum += Math.random(); }'),
+    '--algorithm raft --duration 500ms',
+  );
+  expect(exit).toMatchObject({ status: 1, stderr: 'raft app: NOT consistent\n' });
+  expect(result?.runs[0]?.verdictNote).toContain('snapshot() differs between');
+});
+
+test('results that differ fail the check, even if the states agree', async () => {
+  const { cluster, send, conclude } = await open(writeApp('apply: () => Math.random()'));
+  await Promise.all([new Promise((resolve) => cluster.on('node-failed', resolve)), send(1)]);
+  expect(await conclude()).toMatchObject({
+    verified: false,
+    verdictNote: expect.stringContaining('ERR_STATE_DIVERGED'),
+  });
+});
+
+test('a lost command and a doubled one are both found', async () => {
+  const { cluster, send, conclude } = await open(writeApp());
+  await send(5);
+  const propose = cluster.propose.bind(cluster);
+  // The planted bug: the client sends an earlier command again in place of the new one.
+  cluster.propose = (_, options) => propose([4, 4], options);
+  await send(1);
+  cluster.propose = propose;
+  expect(await conclude()).toMatchObject({ verified: false, acknowledged: 6, lost: 1, doubled: 1 });
+});
+
+test.each([
+  ['a value', ''],
+  [
+    'a stream',
+    'apply(n) { map.set(n, n); }, snapshot: () => map.snapshot(), restore: (saved) => map.restore(saved)',
+  ],
+])('a replica that starts from a snapshot agrees with the others: %s', async (_, methods) => {
+  const { cluster, send, conclude } = await open(writeApp(methods));
+  await send(20);
+  await cluster.reconfigure({ members: ['a', 'b', 'c', 'd'] });
+  await send(20);
+  expect(await conclude()).toMatchObject({
+    verified: true,
+    acknowledged: 40,
+    verdictNote: expect.stringContaining('4 of 4 replicas'),
+  });
+});
+
+test('an app that rejects every command is an error, and no measurement', async () => {
+  const { send, conclude } = await open(writeApp("apply() { throw new Error('unknown type'); }"));
+  await send(3);
+  await expect(conclude()).rejects.toThrow(/rejected every command.*unknown type/);
+});
+
+test.each([
+  ['async apply() {}', '() => 1', /is an async function/],
+  ['', '[1, 2]', /commands.mjs.*is a function/],
+  ['', 'async () => 1', /returned a promise/],
+  ['', '() => {}', /returned nothing/],
+  ['', '() => missing', /threw for command 0: missing is not defined/],
+])('a mistake in a module is found before a cluster starts: %s %s', async (methods, next, message) => {
+  await expect(requireLoadable(writeApp(methods, next))).rejects.toThrow(message);
+});
