@@ -4,9 +4,15 @@
  */
 
 import { type History, operationAt } from '@quorate/simulation';
-import type { Verdict } from '../workloads/verification/verify.ts';
 import { numberOf } from './load/register-command.ts';
-import type { ConflictCounts, MigrationRecord, OperationCounts, RunResult, WriteAudit } from './result.ts';
+import type {
+  ConflictCounts,
+  MigrationRecord,
+  OperationCounts,
+  RunResult,
+  Verdict,
+  WriteAudit,
+} from './result.ts';
 import { migrationFault } from './shard-copies.ts';
 
 /**

@@ -1,6 +1,7 @@
 /** Decides which gaps between acknowledgements are outages, and which fault each belongs to. */
-import type { StruckFault } from '../conditions/faults/inject.ts';
+
 import type { MeteredLoad } from './load-meter.ts';
+import type { StruckFault } from './result.ts';
 import { type FaultRecord, type Outage, observedOutage, type RunResult } from './result.ts';
 import { firstAckAfterMs, type Silence, silenceMsMin } from './silences.ts';
 

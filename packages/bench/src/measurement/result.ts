@@ -338,3 +338,8 @@ export interface OverloadResult {
   /** From the end of the burst until none of its calls was in flight. */
   readonly drainedAfterMs: number;
 }
+
+export type Verdict = Pick<RunResult, 'verified' | 'verdictNote'>;
+
+/** A fault as it was carried out. How long it silenced the cluster is known only from the load. */
+export type StruckFault = Omit<FaultRecord, 'firstAckAfterMs' | 'outages'>;

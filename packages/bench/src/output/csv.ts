@@ -1,12 +1,12 @@
-/** Results as CSV (RFC 4180), with one row for each run, trial or compared figure. Columns are added, never renamed. */
+/** Results as CSV (RFC 4180), with one row for each run or compared figure. Columns are added, never renamed. */
 
 import { printable } from '@quorate/core';
-import { type FailoverResult, outageOf } from '../commands/failover/result.ts';
 import { longestOutageMs } from '../measurement/outages.ts';
 import type { BenchResult, RunResult } from '../measurement/result.ts';
+import { simulatedNote } from '../measurement/settings-text.ts';
 import { workloadDefault } from '../workloads/kinds.ts';
 import type { Comparison } from './compare/comparison.ts';
-import { simulatedNote, splitLatencies } from './figures.ts';
+import { splitLatencies } from './figures.ts';
 
 type Cell = string | number | boolean | null | undefined;
 
@@ -113,27 +113,6 @@ export function comparisonCsv({ pairs, caveats }: Comparison): string {
         p,
         change,
         simulated: caveats.find((caveat) => caveat === simulatedNote),
-      })),
-    ),
-  );
-}
-
-export function failoversCsv({ failovers, conditions }: FailoverResult): string {
-  return csvText(
-    failovers.flatMap(({ algorithm, workload, kind, measure, trials }) =>
-      trials.map((trial, at) => ({
-        algorithm,
-        workload,
-        kind,
-        trial: at + 1,
-        target: trial.target,
-        outage_ms: outageOf(trial, measure),
-        first_ack_after_ms: trial.firstAckAfterMs,
-        longest_gap_ms: trial.longestGapMs,
-        calm_gap_ms: trial.calmGapMs,
-        terms_passed: trial.termsPassed,
-        whole_after_ms: trial.wholeAfterMs,
-        simulated: conditions.simulated?.note,
       })),
     ),
   );

@@ -1,6 +1,4 @@
-/**
- * Figures as text, in the same words for the terminal and the HTML report.
- */
+/** The names, conditions and findings of runs, in the same words for the terminal and the HTML report. */
 
 import type { Account } from '../measurement/account.ts';
 import { textBytesMin } from '../measurement/load/register-command.ts';
@@ -8,57 +6,24 @@ import { blindSpotMs, isOfDisk, longestOutageMs, outagesOf } from '../measuremen
 import type {
   ConflictCounts,
   FaultRecord,
-  Layout,
-  LinkDelay,
   Machine,
   MigrationRecord,
   RunResult,
-  Simulated,
   Variant,
   WriteAudit,
 } from '../measurement/result.ts';
-import { listOptions } from '../runner/run/sweep.ts';
+import {
+  showElection,
+  showLayout,
+  showLinkDelay,
+  showStorage,
+  showWarmUp,
+} from '../measurement/settings-text.ts';
+import { showBytes, showCount, showMs, showShare } from '../platform/numbers.ts';
+import { showSwept } from '../runner/run/sweep.ts';
 import { workloadDefault, workloadNamed } from '../workloads/kinds.ts';
 
 type Load = Pick<RunResult, 'clients' | 'ratePerSecond'>;
-
-/** Shown where nothing was measured. */
-export const absent = '–';
-
-/** 1234567 as `1,234,567`; below ten with one decimal. */
-export function showCount(value: number): string {
-  const digits = value < 10 && !Number.isInteger(value) ? 1 : 0;
-  return value.toLocaleString('en-US', { maximumFractionDigits: digits });
-}
-
-/** Three significant digits and no more than microseconds: `0.352`, `4.70`, `12.3`, `1,204`. */
-export function showMs(milliseconds: number | null): string {
-  return milliseconds === null ? absent : showThreeDigits(milliseconds);
-}
-
-export function showMicroseconds(microseconds: number | null): string {
-  return microseconds === null ? absent : showThreeDigits(microseconds);
-}
-
-/** Three significant digits even of a small number, since one message or sync can serve thousands of operations. */
-export function showCost(perOperation: number | null | undefined): string {
-  if (perOperation === null || perOperation === undefined) return absent;
-  if (perOperation === 0) return '0';
-  return perOperation < 1 ? perOperation.toPrecision(3) : showThreeDigits(perOperation);
-}
-
-/** 0.1234 as `12.3 %`. */
-export function showShare(ratio: number | null): string {
-  return ratio === null ? absent : `${showThreeDigits(ratio * 100)} %`;
-}
-
-/** `16 B`, `4 KiB`, `7.6 GiB`. */
-export function showBytes(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  const power = bytes < 1 ? 0 : Math.min(Math.floor(Math.log2(bytes) / 10), units.length - 1);
-  const amount = bytes / 2 ** (10 * power);
-  return `${Number.isInteger(amount) ? amount : amount.toFixed(1)} ${units[power]}`;
-}
 
 export function showVerdict(verified: boolean | null): string {
   if (verified === null) return 'not checked';
@@ -94,33 +59,12 @@ export function showRunName(run: RunResult): string {
   ].join(', ');
 }
 
-/** `payload 1KiB` for each swept option, but for those that every row shows anyway. */
-export function showSwept({ swept = {} }: Variant): string[] {
-  return Object.entries(swept).flatMap(([name, text]) =>
-    listOptions.includes(name) ? [] : `${name} ${text}`,
-  );
-}
-
 /** How to read a table of repeated runs; nothing without repeats. */
 export function showRepeats(runs: readonly Variant[]): string[] {
   const repeats = runs.at(-1)?.repeat;
   if (repeats === undefined) return [];
   return [
     `medians of ${repeats} repeats; ± is the standard deviation of the throughput; counts of operations are sums, and a verdict is the worst`,
-  ];
-}
-
-/** A standard deviation as a share of the mean, in percent without the sign. */
-export function showNoise(noise: number | undefined): string {
-  return noise === undefined ? absent : (noise * 100).toFixed(noise < 0.0995 ? 1 : 0);
-}
-
-export function showLayout({ shards, replicas, span, preload }: Layout): string[] {
-  return [
-    ...(shards === undefined ? [] : [`${shards} ${shards === 1 ? 'shard' : 'shards'}`]),
-    ...(replicas === undefined ? [] : [`${replicas} ${replicas === 1 ? 'replica' : 'replicas'}`]),
-    ...(span === undefined ? [] : [`span ${span}`]),
-    ...(preload === undefined ? [] : [`${showCount(preload)} keys preloaded`]),
   ];
 }
 
@@ -188,32 +132,6 @@ export function showConditions(run: RunResult, load = showLoad(run)): string {
       ? [run.recorded ? 'history recorded' : 'history not recorded']
       : []),
   ].join(' · ');
-}
-
-export const simulatedNote = 'simulated time: CPU time is not modelled';
-
-export function showStorage({
-  storage,
-  simulated,
-}: {
-  readonly storage: string;
-  readonly simulated?: Simulated | undefined;
-}): string[] {
-  if (simulated === undefined) return [storage];
-  return [simulatedNote, storage === 'disk' ? `disk with syncs of ${simulated.syncMs} ms` : storage];
-}
-
-export function showLinkDelay(delay: LinkDelay): string {
-  const all = typeof delay === 'number' ? [delay] : delay.flatMap((row, at) => row.toSpliced(at, 1));
-  return `links delayed by ${[...new Set([Math.min(...all), Math.max(...all)])].join(' to ')} ms`;
-}
-
-export function showElection({ electionTimeoutMs, heartbeatMs }: NonNullable<RunResult['timeouts']>): string {
-  return `election ${electionTimeoutMs.join('-')} ms, heartbeat ${heartbeatMs} ms`;
-}
-
-export function showWarmUp(seconds: number): string {
-  return `warm-up ${seconds} s`;
 }
 
 /** `16 B values · 1,000 keys · writes only`, or what the workload says of itself. */
@@ -349,10 +267,4 @@ export function showLoad({ clients, ratePerSecond }: Load, ...others: readonly L
   const counts = [...new Set([clients, ...others.map((load) => load.clients)])];
   const outstanding = `${counts.map(showCount).join(', ')} outstanding`;
   return ratePerSecond === null ? outstanding : `${showCount(ratePerSecond)}/s due, at most ${outstanding}`;
-}
-
-function showThreeDigits(value: number): string {
-  if (value >= 100) return value.toLocaleString('en-US', { maximumFractionDigits: 0 });
-  if (value >= 10) return value.toFixed(1);
-  return value.toFixed(value >= 1 ? 2 : 3);
 }

@@ -1,7 +1,6 @@
 /** Checks a bank: the balances of each branch add up to zero in every read, and each transfer happened once. */
 import type { Outcome } from '../measurement/load/workload.ts';
-import type { WriteAudit } from '../measurement/result.ts';
-import type { Verdict } from './verification/verify.ts';
+import type { Verdict, WriteAudit } from '../measurement/result.ts';
 
 /** `payments` counts the transfers from the account: one that is lost or doubled as a whole leaves the sum right. */
 export type Account = readonly [balance: number, payments: number];

@@ -1,5 +1,5 @@
 /** Checks locks as a guarded resource would see them: one holder at a time, each with a higher token than the last. */
-import type { Verdict } from './verification/verify.ts';
+import type { Verdict } from '../measurement/result.ts';
 
 export interface Grant {
   readonly token: number;

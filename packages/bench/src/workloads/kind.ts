@@ -6,9 +6,8 @@
 import type { Cluster, ClusterOptions, Consistency, Group } from '@quorate/consensus';
 import type { History } from '@quorate/simulation';
 import type { Meter, Workload } from '../measurement/load/workload.ts';
-import type { ConflictCounts, Layout, MigrationRecord, WriteAudit } from '../measurement/result.ts';
+import type { ConflictCounts, Layout, MigrationRecord, Verdict, WriteAudit } from '../measurement/result.ts';
 import type { AppModules } from './app/app-modules.ts';
-import type { Verdict } from './verification/verify.ts';
 
 /** A workload uses those that apply to it. */
 export interface WorkloadSettings extends Layout {

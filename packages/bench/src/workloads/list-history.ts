@@ -3,7 +3,7 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { checkListAppend, type ListTransaction } from '@quorate/simulation';
-import type { Verdict } from './verification/verify.ts';
+import type { Verdict } from '../measurement/result.ts';
 
 export class ListHistory {
   /** As JSON: millions of small objects would make the garbage collector stall the load. */

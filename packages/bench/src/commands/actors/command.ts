@@ -2,8 +2,9 @@
 
 import { systemClock } from '@quorate/core';
 import { Option } from 'commander';
-import { clientCount, count, option, time } from '../../platform/options.ts';
+import { count, option, time } from '../../platform/options.ts';
 import type { OnProgress } from '../../platform/progress.ts';
+import { clientCount } from '../../workloads/load-options.ts';
 import { defineMeasurement } from '../define-measurement.ts';
 import { comlink } from './comlink.ts';
 import { fewActors, measureDurable } from './durable/measure-durable.ts';

@@ -2,8 +2,8 @@
 
 import type { ResultContext } from '../../measurement/result.ts';
 import { median } from '../../measurement/samples.ts';
-import { showCount, showMicroseconds } from '../../output/figures.ts';
 import { wrapped } from '../../platform/lines.ts';
+import { showCount, showMicroseconds } from '../../platform/numbers.ts';
 import { type Column, figure, label, renderTable } from '../../platform/table.ts';
 import type { Operation } from './operations.ts';
 

@@ -1,5 +1,5 @@
 /** The tasks that carry bytes to a thread of a pool and back, and their table. */
-import { showCount } from '../../output/figures.ts';
+import { showCount } from '../../platform/numbers.ts';
 import { figure, label, renderTable } from '../../platform/table.ts';
 import { DeliveryError, type Operation, type Step } from './operations.ts';
 import type { ActorRow, Figures, SizeRows } from './result.ts';

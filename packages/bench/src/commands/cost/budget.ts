@@ -1,7 +1,7 @@
 /** A budget: the counts of each operation as they were last accepted, and how far a new count may exceed them. */
 
-import { showCost } from '../../output/figures.ts';
 import { amount, list, object, optional, readJsonFile, text } from '../../platform/json-file.ts';
+import { showCost } from '../../platform/numbers.ts';
 import { writeTextFile } from '../../platform/result-file.ts';
 import type { Counts } from './counts.ts';
 

@@ -7,7 +7,6 @@ import { simulationNotes, simulationOptions } from '../../conditions/simulated.t
 import { variantNotes, variantsOption } from '../../conditions/variants/read-variant.ts';
 import { hasSpareFollowers } from '../../conditions/variants/spare-followers.ts';
 import { quorumOptionOf } from '../../conditions/variants/variant.ts';
-import { failoversCsv } from '../../output/csv.ts';
 import { count, list, oneOf, option } from '../../platform/options.ts';
 import { steadyLoad } from '../../runner/outage/audited-load.ts';
 import {
@@ -20,6 +19,7 @@ import {
 } from '../../runner/outage/options.ts';
 import { requireLease, requireQuorum } from '../../runner/run/feasible.ts';
 import { defineMeasurement, diskAndExitNotes } from '../define-measurement.ts';
+import { failoversCsv } from './csv.ts';
 import { measureFailovers } from './measure-failovers.ts';
 import { failoverTable, whatDoesNotHold } from './result.ts';
 import { failoverKinds } from './trial.ts';

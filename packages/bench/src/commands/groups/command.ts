@@ -5,7 +5,8 @@ import { comparedAlgorithmsOption } from '../../conditions/variants/spare-follow
 import { singleRunNoise } from '../../output/compare/noise.ts';
 import { type CalledProcess, withProcess } from '../../platform/called-process.ts';
 import { withTemporaryDirectory } from '../../platform/cleanup.ts';
-import { clientCount, count, list, option, time } from '../../platform/options.ts';
+import { count, list, option, time } from '../../platform/options.ts';
+import { clientCount } from '../../workloads/load-options.ts';
 import { defineMeasurement, diskAndExitNotes } from '../define-measurement.ts';
 import { calmMs, type GroupsRow, groupsTable, loadsTable } from './result.ts';
 import type { Requests } from './worker.ts';

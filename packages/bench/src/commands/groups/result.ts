@@ -1,8 +1,8 @@
 /** The result of `groups`: its shape in `--json` (fields are added, never renamed), and its table. */
 
 import type { ResultContext } from '../../measurement/result.ts';
-import { absent, showBytes, showCount, showMs, showShare } from '../../output/figures.ts';
 import { algorithmColumn } from '../../output/terminal/run-tables.ts';
+import { absent, showBytes, showCount, showMs, showShare } from '../../platform/numbers.ts';
 import { type Column, figure, renderTable } from '../../platform/table.ts';
 
 /** After this time without requests every group is quiesced, and the idle figures are taken. */

@@ -1,20 +1,13 @@
 /** `quorate-bench limit`: the throughput of this machine without a consensus protocol. */
 
 import type { StorageKind } from '../../measurement/result.ts';
-import { showPayload, showWarmUp } from '../../output/figures.ts';
+import { showWarmUp } from '../../measurement/settings-text.ts';
+import { showPayload } from '../../output/figures.ts';
 import { limitTable } from '../../output/terminal/run-tables.ts';
-import {
-  clientCount,
-  count,
-  list,
-  oneOf,
-  option,
-  payloadOption,
-  time,
-  warmUpOption,
-} from '../../platform/options.ts';
+import { count, list, oneOf, option, time } from '../../platform/options.ts';
 import { limitModes } from '../../runner/limit/batch.ts';
 import { measureLimit } from '../../runner/limit/measure-limit.ts';
+import { clientCount, payloadOption, warmUpOption } from '../../workloads/load-options.ts';
 import { defineMeasurement } from '../define-measurement.ts';
 
 const notes = `

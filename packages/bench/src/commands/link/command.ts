@@ -2,8 +2,8 @@
 
 import { measureEach } from '../../conditions/algorithm-names.ts';
 import { singleRunNoise } from '../../output/compare/noise.ts';
-import { showCount, showMs } from '../../output/figures.ts';
 import { algorithmColumn } from '../../output/terminal/run-tables.ts';
+import { showCount, showMs } from '../../platform/numbers.ts';
 import { algorithmsOption, option, sizeBytes, time } from '../../platform/options.ts';
 import { type Column, figure, renderTable } from '../../platform/table.ts';
 import { defineMeasurement, diskAndExitNotes } from '../define-measurement.ts';

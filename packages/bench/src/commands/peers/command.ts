@@ -2,24 +2,19 @@
 
 import { type Command, Option } from 'commander';
 import { comparedAlgorithmsOption } from '../../conditions/variants/spare-followers.ts';
-import { showWarmUp } from '../../output/figures.ts';
+import { showWarmUp } from '../../measurement/settings-text.ts';
 import { whatDoesNotHold } from '../../output/terminal/verdict.ts';
+import { count, drawnSeed, list, oneOf, option, seedOption } from '../../platform/options.ts';
 import {
   clientCount,
-  count,
-  drawnSeed,
-  list,
   type OperationFlags,
-  oneOf,
   operationOptions,
   operationSettings,
-  option,
   runDurationOption,
-  seedOption,
   verifyOption,
   warmUpOption,
   workloadsOption,
-} from '../../platform/options.ts';
+} from '../../workloads/load-options.ts';
 import { defineMeasurement } from '../define-measurement.ts';
 import { etcd } from './etcd.ts';
 import { bullmq } from './jobs/bullmq.ts';

@@ -2,18 +2,10 @@
 
 import type { ResultContext, RunResult, WriteAudit } from '../../measurement/result.ts';
 import { noiseStatements } from '../../output/compare/noise.ts';
-import {
-  absent,
-  isMixed,
-  notesOf,
-  showCount,
-  showMs,
-  showOperations,
-  showProperty,
-  showVerdict,
-} from '../../output/figures.ts';
+import { isMixed, notesOf, showOperations, showProperty, showVerdict } from '../../output/figures.ts';
 import { clientsColumn, splitLatencyColumns } from '../../output/terminal/run-tables.ts';
 import { wrapped } from '../../platform/lines.ts';
+import { absent, showCount, showMs } from '../../platform/numbers.ts';
 import { type Column, figure, label, renderTable } from '../../platform/table.ts';
 import type { RunConditions } from '../../runner/run/plan.ts';
 import type { JobRow } from './jobs/result.ts';

@@ -1,9 +1,10 @@
 /** `quorate-bench postgres`: durable actors on PostgreSQL beside a transaction for each call. */
 
-import { showCount } from '../../output/figures.ts';
 import { clientsColumn } from '../../output/terminal/run-tables.ts';
-import { clientCount, count, list, option, time } from '../../platform/options.ts';
+import { showCount } from '../../platform/numbers.ts';
+import { count, list, option, time } from '../../platform/options.ts';
 import { figure, label, renderTable } from '../../platform/table.ts';
+import { clientCount } from '../../workloads/load-options.ts';
 import { defineMeasurement, diskAndExitNotes } from '../define-measurement.ts';
 import { measurePostgres, type PostgresRow, poolSize } from './measure-postgres.ts';
 

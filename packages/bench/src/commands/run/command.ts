@@ -28,27 +28,7 @@ import { resultText, summaryText } from '../../output/terminal/run-text.ts';
 import { failedRuns } from '../../output/terminal/verdict.ts';
 import { isFinishingEarly } from '../../platform/cleanup.ts';
 import { print, terminalWidth } from '../../platform/lines.ts';
-import {
-  clientCount,
-  count,
-  drawnSeed,
-  list,
-  type OperationFlags,
-  oneOf,
-  operationOptions,
-  operationSettings,
-  option,
-  preloadOption,
-  replicasOption,
-  runDurationOption,
-  seedOption,
-  shardCount,
-  spanCount,
-  timeDefaults,
-  verifyOption,
-  warmUpOption,
-  workloadsOption,
-} from '../../platform/options.ts';
+import { count, drawnSeed, list, oneOf, option, seedOption } from '../../platform/options.ts';
 import { requireWritable, writeJsonFile, writeTextFile } from '../../platform/result-file.ts';
 import { requireFeasible, requireSimulable } from '../../runner/run/feasible.ts';
 import type { Measured } from '../../runner/run/measure-runs.ts';
@@ -67,6 +47,21 @@ import { appKind } from '../../workloads/app/app-workload.ts';
 import { workloadDefault, workloadNamed, workloadNames } from '../../workloads/kinds.ts';
 import { kvKind } from '../../workloads/kv.ts';
 import { nodesDefault, requireUsed } from '../../workloads/layout.ts';
+import {
+  clientCount,
+  type OperationFlags,
+  operationOptions,
+  operationSettings,
+  preloadOption,
+  replicasOption,
+  runDurationOption,
+  shardCount,
+  spanCount,
+  timeDefaults,
+  verifyOption,
+  warmUpOption,
+  workloadsOption,
+} from '../../workloads/load-options.ts';
 import { reportFailures } from '../define-measurement.ts';
 
 interface RunFlags extends OperationFlags, ElectionFlags, SimulationFlags {

@@ -3,10 +3,11 @@
 import { measureEach } from '../../conditions/algorithm-names.ts';
 import { comparedAlgorithmsOption } from '../../conditions/variants/spare-followers.ts';
 import { singleRunNoise } from '../../output/compare/noise.ts';
-import { showCount, showMs } from '../../output/figures.ts';
 import { algorithmColumn } from '../../output/terminal/run-tables.ts';
-import { clientCount, count, list, option, time } from '../../platform/options.ts';
+import { showCount, showMs } from '../../platform/numbers.ts';
+import { count, list, option, time } from '../../platform/options.ts';
 import { type Column, figure, renderTable } from '../../platform/table.ts';
+import { clientCount } from '../../workloads/load-options.ts';
 import { defineMeasurement, diskAndExitNotes } from '../define-measurement.ts';
 import { type GuestLoad, measureGuest, measureTakeovers, type Takeovers } from './measure-sharing.ts';
 

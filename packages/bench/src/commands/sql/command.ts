@@ -1,7 +1,7 @@
 /** `quorate-bench sql`: an SQL state compared with a `SortedMap`, and the memory, start and catch-up of a large one. */
 
-import { showCount } from '../../output/figures.ts';
 import { withTemporaryDirectory } from '../../platform/cleanup.ts';
+import { showCount } from '../../platform/numbers.ts';
 import { count, list, oneOf, option, time } from '../../platform/options.ts';
 import type { OnProgress } from '../../platform/progress.ts';
 import { type Column, figure, label, renderTable } from '../../platform/table.ts';

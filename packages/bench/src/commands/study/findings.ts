@@ -5,8 +5,9 @@ import { chartFile } from '../../output/charts/chart-file.ts';
 import type { LineChart } from '../../output/charts/line-chart.ts';
 import { RunCharts } from '../../output/charts/run-charts.ts';
 import { type ComparedPair, type Comparison, compareResults } from '../../output/compare/comparison.ts';
-import { absent, showCount, showMachine, showMs } from '../../output/figures.ts';
+import { showMachine } from '../../output/figures.ts';
 import { figureNames, showChange, showFigure } from '../../output/terminal/comparison-text.ts';
+import { absent, showCount, showMs } from '../../platform/numbers.ts';
 import { experimentOf, isStudied } from './experiments.ts';
 
 /** A is Raft and B is Multi-Paxos. It is a single comparison, so that the correction covers every figure. */

@@ -3,7 +3,7 @@
  */
 import type { Cluster } from '@quorate/consensus';
 import type { Clock, Random } from '@quorate/core';
-import type { FaultRecord } from '../../measurement/result.ts';
+import type { StruckFault } from '../../measurement/result.ts';
 import type { Fault, Scene } from './faults.ts';
 
 interface ScheduledFault {
@@ -49,9 +49,6 @@ export function calmMsOf([first]: readonly ScheduledFault[]): number {
 function beginsAtMs({ fault, strikeAtMs, lastsMs }: ScheduledFault): number {
   return fault.prepare === undefined ? strikeAtMs : strikeAtMs - lastsMs;
 }
-
-/** A fault as it was carried out. How long it silenced the cluster is known only from the load. */
-export type StruckFault = Omit<FaultRecord, 'firstAckAfterMs' | 'outages'>;
 
 /** How often a fault that waits for a leader asks whether there is one. */
 const leaderPollMs = 5;

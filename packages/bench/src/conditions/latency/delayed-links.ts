@@ -1,8 +1,7 @@
 /** Delays the links between the nodes of a cluster. The clients' links are not delayed. */
-import { type Cluster, defaultTuning } from '@quorate/consensus';
+import { type Cluster, defaultTuning, type Group } from '@quorate/consensus';
 import { CodedError, optionInvalid } from '@quorate/core';
 import type { LinkDelay, RunResult } from '../../measurement/result.ts';
-import type { LoadedGroup } from '../../workloads/kind.ts';
 import type { Scene } from '../faults/faults.ts';
 
 /** @throws CodedError `ERR_OPTION_INVALID` if a matrix is for another number of nodes */
@@ -31,7 +30,7 @@ export function timeoutsFor(delay: LinkDelay, nodes: number): RunResult['timeout
 }
 
 /** With unequal delays the leader's place decides the latency, so every algorithm gets the same leader. */
-export async function leadFromFirstNode(group: LoadedGroup): Promise<void> {
+export async function leadFromFirstNode(group: Pick<Group, 'status' | 'transferLeadership'>): Promise<void> {
   const { leader, members } = group.status();
   const [first] = members;
   if (first === undefined || leader === first) return;

@@ -2,7 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Machine, Timeouts } from '../../measurement/result.ts';
 import { median } from '../../measurement/samples.ts';
-import { showBytes, showCount, showMs, simulatedNote } from '../figures.ts';
+import { simulatedNote } from '../../measurement/settings-text.ts';
+import { showBytes, showCount, showMs } from '../../platform/numbers.ts';
 import { whyStoppedForGood } from '../terminal/verdict.ts';
 import type { Pairing, Repeats } from './pairs.ts';
 import type { StoredResult, StoredRun } from './read-result.ts';

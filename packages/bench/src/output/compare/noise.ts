@@ -2,8 +2,10 @@
 
 import type { RunResult } from '../../measurement/result.ts';
 import { groupedBy } from '../../measurement/samples.ts';
+import { showLayout } from '../../measurement/settings-text.ts';
+import { showSwept } from '../../runner/run/sweep.ts';
 import { workloadDefault } from '../../workloads/kinds.ts';
-import { isMixed, showAlgorithm, showLayout, showLoad, showSwept, splitLatencies } from '../figures.ts';
+import { isMixed, showAlgorithm, showLoad, splitLatencies } from '../figures.ts';
 import { longestGapMs } from './comparison.ts';
 import { holmThreshold, type RatioTest, testRatio } from './significance.ts';
 

@@ -1,8 +1,9 @@
 /** Finds for the runs of one result those of another that had the same conditions. */
 import { CodedError } from '@quorate/core';
 import { groupedBy } from '../../measurement/samples.ts';
-import { millisecondsIn, showDuration, timeDefaults } from '../../platform/options.ts';
+import { millisecondsIn, showDuration } from '../../platform/options.ts';
 import { workloadDefault } from '../../workloads/kinds.ts';
+import { timeDefaults } from '../../workloads/load-options.ts';
 import { showAlgorithm } from '../figures.ts';
 import type { StoredResult, StoredRun } from './read-result.ts';
 

@@ -2,11 +2,14 @@
 
 import type { RunResult } from '../../measurement/result.ts';
 import { groupedBy } from '../../measurement/samples.ts';
+import { showLayout } from '../../measurement/settings-text.ts';
+import { showCost, showCount } from '../../platform/numbers.ts';
 import { runMedians } from '../../runner/run/medians.ts';
+import { showSwept } from '../../runner/run/sweep.ts';
 import { workloadDefault } from '../../workloads/kinds.ts';
 import { type LineChart, plotOf, sampleOf } from '../charts/line-chart.ts';
 import { RunCharts } from '../charts/run-charts.ts';
-import { showAlgorithm, showCost, showCount, showLayout, showLoad, showSwept } from '../figures.ts';
+import { showAlgorithm, showLoad } from '../figures.ts';
 import { type Html, html, wholeWords } from './html.ts';
 import { cell, nameOf } from './sections.ts';
 

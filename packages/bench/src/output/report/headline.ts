@@ -12,9 +12,10 @@ import {
 import { blindSpotMs, isOfDisk, longestOutageMs, outagesOf } from '../../measurement/outages.ts';
 import { observedOutage, type RunResult } from '../../measurement/result.ts';
 import { migrationFault } from '../../measurement/shard-copies.ts';
+import { showCount } from '../../platform/numbers.ts';
 import { lockKind } from '../../workloads/lock.ts';
 import { registerKind } from '../../workloads/register.ts';
-import { showCount, showProperty } from '../figures.ts';
+import { showProperty } from '../figures.ts';
 import { whyStoppedForGood } from '../terminal/verdict.ts';
 
 type Runs = readonly RunResult[];

@@ -2,24 +2,19 @@
 
 import type { FaultRecord, LimitRow, RunResult } from '../../measurement/result.ts';
 import { migrationFault } from '../../measurement/shard-copies.ts';
+import { absent, showCount, showMicroseconds, showMs, showNoise, showShare } from '../../platform/numbers.ts';
 import { limitMedians, type Medians, runMedians } from '../../runner/run/medians.ts';
+import { showSwept } from '../../runner/run/sweep.ts';
 import { dashesOf } from '../charts/line-chart.ts';
 import {
-  absent,
   findingsOf,
   isMixed,
   notesOfRun,
   showConditions,
-  showCount,
   showLongestOutage,
-  showMicroseconds,
-  showMs,
-  showNoise,
   showProperty,
   showRepeats,
   showRunName,
-  showShare,
-  showSwept,
   showVerdict,
   splitLatencies,
 } from '../figures.ts';

@@ -1,9 +1,10 @@
 /** A comparison as text for the terminal. */
 import { printable } from '@quorate/core';
 import { wrapped } from '../../platform/lines.ts';
+import { absent, showCost, showCount, showMicroseconds, showMs } from '../../platform/numbers.ts';
 import { type Column, figure, label, renderTable } from '../../platform/table.ts';
 import type { Change, ComparedFigure, ComparedPair, Comparison } from '../compare/comparison.ts';
-import { absent, showCost, showCount, showMachine, showMicroseconds, showMs } from '../figures.ts';
+import { showMachine } from '../figures.ts';
 
 export const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
   throughputPerSecond: 'ok/s',

@@ -1,8 +1,9 @@
 /** The table of `run --overload`, and what makes such a run fail. */
 
 import type { OverloadResult, RunResult } from '../../measurement/result.ts';
+import { showCount } from '../../platform/numbers.ts';
 import { figure, label, renderTable } from '../../platform/table.ts';
-import { showCount, showRunName } from '../figures.ts';
+import { showRunName } from '../figures.ts';
 
 const recoveryMsMax = 5_000;
 

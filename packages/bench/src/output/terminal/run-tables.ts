@@ -2,25 +2,27 @@
 
 import type { LimitRow, RunResult } from '../../measurement/result.ts';
 import { terminalWidth, wrapped } from '../../platform/lines.ts';
-import { type Column, figure, label, renderTable } from '../../platform/table.ts';
-import { limitMedians, type Medians, repeatKey, runMedians } from '../../runner/run/medians.ts';
 import {
   absent,
+  showCost,
+  showCount,
+  showMicroseconds,
+  showMs,
+  showNoise,
+  showShare,
+} from '../../platform/numbers.ts';
+import { type Column, figure, label, renderTable } from '../../platform/table.ts';
+import { limitMedians, type Medians, repeatKey, runMedians } from '../../runner/run/medians.ts';
+import { showSwept } from '../../runner/run/sweep.ts';
+import {
   findingsOf,
   isMixed,
   notesOfRun,
   type SplitLatency,
-  showCost,
-  showCount,
   showFault,
   showLongestOutage,
-  showMicroseconds,
-  showMs,
-  showNoise,
   showProperty,
   showRunName,
-  showShare,
-  showSwept,
   showVerdict,
   splitLatencies,
 } from '../figures.ts';

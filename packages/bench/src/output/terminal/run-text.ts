@@ -2,9 +2,10 @@
 
 import type { BenchResult, RunResult } from '../../measurement/result.ts';
 import { groupedBy } from '../../measurement/samples.ts';
+import { simulatedNote } from '../../measurement/settings-text.ts';
 import { wrapped } from '../../platform/lines.ts';
 import { runNoise } from '../compare/noise.ts';
-import { notesOfRun, showConditions, showLoad, showMachine, showRepeats, simulatedNote } from '../figures.ts';
+import { notesOfRun, showConditions, showLoad, showMachine, showRepeats } from '../figures.ts';
 import { headlineOf } from '../report/headline.ts';
 import { overloadLines } from './overload-text.ts';
 import { limitTable, noteLines, runTable, summaryTable } from './run-tables.ts';

@@ -8,22 +8,19 @@ import {
 } from '../../conditions/latency/timing-options.ts';
 import { type SimulationFlags, simulationSettings } from '../../conditions/simulated.ts';
 import type { Layout } from '../../measurement/result.ts';
-import { showLayout, showLinkDelay, showStorage, simulatedNote } from '../../output/figures.ts';
+import { showLayout, showLinkDelay, showStorage, simulatedNote } from '../../measurement/settings-text.ts';
+import { count, drawnSeed, option, seedOption } from '../../platform/options.ts';
+import { workloadNamed } from '../../workloads/kinds.ts';
+import { layoutsOf, nodesDefault, requireUsed } from '../../workloads/layout.ts';
 import {
   clientCount,
-  count,
-  drawnSeed,
-  option,
   preloadOption,
   replicasOption,
-  seedOption,
   shardCount,
   spanCount,
   verifyOption,
   workloadOption,
-} from '../../platform/options.ts';
-import { workloadNamed } from '../../workloads/kinds.ts';
-import { layoutsOf, nodesDefault, requireUsed } from '../../workloads/layout.ts';
+} from '../../workloads/load-options.ts';
 import { migrationKind } from '../../workloads/migration.ts';
 import { type ClusterLayout, type OutageSettings, showSteadyLoad, steadyLoad } from './audited-load.ts';
 

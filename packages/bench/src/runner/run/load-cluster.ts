@@ -10,7 +10,7 @@ import {
 } from '@quorate/consensus';
 import { observerOf } from '@quorate/consensus/internal';
 import { type Clock, seededRandom } from '@quorate/core';
-import { calmMsOf, injectFaults, type StruckFault, scheduleFaults } from '../../conditions/faults/inject.ts';
+import { calmMsOf, injectFaults, scheduleFaults } from '../../conditions/faults/inject.ts';
 import { delayLinks, leadFromFirstNode } from '../../conditions/latency/delayed-links.ts';
 import { beginCost, readCounters } from '../../measurement/cost.ts';
 import { collectSlowSyncs, type SlowSync } from '../../measurement/disk-pauses.ts';
@@ -18,7 +18,7 @@ import { closedLoop, type LoopOptions, openLoop } from '../../measurement/load/l
 import type { Meter } from '../../measurement/load/workload.ts';
 import type { LoadMeter } from '../../measurement/load-meter.ts';
 import { figuresOf, type MeasuredLoad, measureLoad } from '../../measurement/measure-load.ts';
-import type { OperationCost, RunResult } from '../../measurement/result.ts';
+import type { OperationCost, RunResult, StruckFault } from '../../measurement/result.ts';
 import { withStarted } from '../../platform/cleanup.ts';
 import type { LoadedGroup, OpenWorkload } from '../../workloads/kind.ts';
 import { workloadNamed } from '../../workloads/kinds.ts';

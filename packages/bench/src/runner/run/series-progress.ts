@@ -1,8 +1,8 @@
 /** One progress over all steps of a series, with the time left. */
 import { type Clock, callApart, type Timer } from '@quorate/core';
-import { showSwept } from '../../output/figures.ts';
 import type { OnProgress } from '../../platform/progress.ts';
 import type { Series } from './series.ts';
+import { showSwept } from './sweep.ts';
 import { TimeLeft } from './time-left.ts';
 
 const tickMs = 250;

@@ -1,7 +1,8 @@
 /** Reads `--sweep OPTION=V1,V2`, and makes the combinations of several sweeps. */
+
 import { optionInvalid } from '@quorate/core';
 import type { Command, Option } from 'commander';
-import type { Swept } from '../../measurement/result.ts';
+import type { Swept, Variant } from '../../measurement/result.ts';
 import { choice } from '../../platform/options.ts';
 
 /** They take a list anyway, so a sweep of one is that list, and its runs stay shares of each other. */
@@ -87,4 +88,11 @@ function readValue(name: string, text: string, { parseArg: read }: Option): unkn
   if (text === 'list') throw optionInvalid('--sweep faults', text, 'the faults that --faults list prints');
   // The comma parts the values of the sweep, so `+` joins the faults of one run.
   return read<unknown>(text.replaceAll('+', ','), undefined);
+}
+
+/** `payload 1KiB` for each swept option, but for those that every row shows anyway. */
+export function showSwept({ swept = {} }: Variant): string[] {
+  return Object.entries(swept).flatMap(([name, text]) =>
+    listOptions.includes(name) ? [] : `${name} ${text}`,
+  );
 }

@@ -3,9 +3,8 @@ import { setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '@quorate/consensus';
 import { messageOf } from '@quorate/core';
-import type { WriteAudit } from '../../measurement/result.ts';
+import type { Verdict, WriteAudit } from '../../measurement/result.ts';
 import { unhurried } from '../kind.ts';
-import type { Verdict } from '../verification/verify.ts';
 import type { AuditedCommand, ReplicaReport } from './audited-machine.ts';
 import { auditCommands, type CommandOutcomes } from './command-ledger.ts';
 

@@ -4,10 +4,8 @@
 import type { Consistency } from '@quorate/consensus';
 import type { History, LinearizabilityVerdict } from '@quorate/simulation';
 import { Piscina } from 'piscina';
-import type { RunResult } from '../../measurement/result.ts';
+import type { Verdict } from '../../measurement/result.ts';
 import { buffersOf, toColumns } from './history-worker.ts';
-
-export type Verdict = Pick<RunResult, 'verified' | 'verdictNote'>;
 
 /** Reads of these levels see everything that was acknowledged before them, so their histories must be linearizable. */
 const levelsToJudge: readonly Consistency[] = ['linearizable', 'lease'];

@@ -1,8 +1,8 @@
 /** The result of `actors --durable`: its shape in `--json` (fields are added, never renamed), and its tables. */
 import { median } from '../../../measurement/samples.ts';
 import type { Turn } from '../../../measurement/turn.ts';
-import { showCount, showMicroseconds } from '../../../output/figures.ts';
 import { clientsColumn } from '../../../output/terminal/run-tables.ts';
+import { showCount, showMicroseconds } from '../../../platform/numbers.ts';
 import { type Column, figure, label, renderTable } from '../../../platform/table.ts';
 
 /** The medians of its turns, and of their ratios to the baseline's turn in the same round. */

@@ -1,7 +1,7 @@
 /** The rows of `peers --workload jobs`: their shape in `--json` (fields are added, never renamed), and their tables. */
 import { noiseStatements } from '../../../output/compare/noise.ts';
-import { absent, showCount, showMs } from '../../../output/figures.ts';
 import { wrapped } from '../../../platform/lines.ts';
+import { absent, showCount, showMs } from '../../../platform/numbers.ts';
 import { type Column, figure, renderTable } from '../../../platform/table.ts';
 import { type Acknowledgement, systemColumn } from '../peer.ts';
 import type { JobLoad, JobOperation } from './job-system.ts';

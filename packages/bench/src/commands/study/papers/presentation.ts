@@ -1,11 +1,12 @@
 /** Repeated experiments as text for the terminal, and as an HTML page. */
 
 import { groupedBy } from '../../../measurement/samples.ts';
+import { simulatedNote } from '../../../measurement/settings-text.ts';
 import { type Bar, barsOf, showBarAndRange } from '../../../output/charts/bar-chart.ts';
-import { absent, simulatedNote } from '../../../output/figures.ts';
 import { ownAsset } from '../../../output/report/assets.ts';
 import { type Html, html, trustedMarkup, wholeWords } from '../../../output/report/html.ts';
 import { wrappedCommand } from '../../../platform/lines.ts';
+import { absent } from '../../../platform/numbers.ts';
 import { figure, label, renderTable } from '../../../platform/table.ts';
 import type { Claim } from './paper.ts';
 import type { RepeatedPaper } from './repeat-papers.ts';
