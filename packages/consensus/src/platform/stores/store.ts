@@ -51,6 +51,8 @@ export interface StoreUse {
   readonly instance?: {
     /** Outlives the thread: see `lasting-value.ts`. */
     readonly seen: SharedArrayBuffer;
+    /** Set if it runs a command, and not the app. */
+    readonly isTool?: boolean;
     warn(message: string): void;
   };
   /** @internal Set if the instance also keeps actors in rows. A loss of either theirs or the log's stops both. */

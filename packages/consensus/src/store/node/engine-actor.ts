@@ -24,7 +24,11 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const handlers = new HandlerPool(context, platform.startHandlerThread);
   const machines = new NodeMachines(argument, loader, handlers);
   const machine = stateMachine === undefined ? undefined : await machines.loadUrl(stateMachine, { withinMs });
-  const instance = { seen: seen.commit, warn: (message: string) => context.log.warn(message) };
+  const instance = {
+    seen: seen.commit,
+    isTool: argument.isTool,
+    warn: (message: string) => context.log.warn(message),
+  };
   const nonce = (): string => platform.randomBytes(12).toString('base64url');
   const rows =
     'postgres' in storage && seen.rows !== undefined
@@ -34,7 +38,6 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
           writer: nonce(),
           instance: { ...instance, seen: seen.rows },
           machines,
-          isTool: argument.isTool,
         })
       : undefined;
   const openRows: Environment['openRows'] =

@@ -26,8 +26,6 @@ import { Upkeep } from './upkeep.ts';
 
 export interface NodeRowsParts extends Omit<LinkParts, 'driver'> {
   readonly machines: { keys(): readonly string[]; load(key: string): Promise<object> };
-  /** A tool runs no timers of actors that it has not opened. */
-  readonly isTool: boolean;
 }
 
 /** What the rows need of the log. */
@@ -75,14 +73,19 @@ export class NodeRows {
     return [...this.#kinds.values()].flatMap(({ problem }) => problem ?? []).concat(this.health.problems);
   }
 
+  get warnings(): string[] {
+    return this.health.warnings.concat(this.link.warning ?? []);
+  }
+
   /** Timers run even if the app never opens their actors. */
   start(log: RowsLog): void {
-    const { machines, isTool } = this.#parts;
+    const { machines, instance } = this.#parts;
     this.#log = log;
     this.#rows = log.prefix.then((prefix) => this.#openPrefix(prefix));
     void Promise.allSettled([
       this.#follow(),
-      ...(isTool ? [] : machines.keys().map((key) => this.#run(key))),
+      // A tool runs no timers of actors that it has not opened.
+      ...(instance.isTool === true ? [] : machines.keys().map((key) => this.#run(key))),
     ]);
   }
 

@@ -14,7 +14,8 @@ import {
   requireRoutines,
 } from './postgres-failure.ts';
 import { RenewedConnection } from './renewed-connection.ts';
-import { type Inspection, inspection, statementsFor } from './schema.ts';
+import { RoutineUpdate } from './routine-update.ts';
+import { type Inspection, inspection, logPart, statementsFor } from './schema.ts';
 
 export interface DatabaseParts extends ConnectionParts, StoreUse {
   /** A fresh random string on each call. */
@@ -49,6 +50,7 @@ export class Database {
   /** See {@link Seen}. */
   #writer: string;
   readonly #connection: RenewedConnection;
+  readonly #routines: RoutineUpdate;
   #isPrepared = false;
   #pageBytes = 2 ** 20;
   #incompleteSinceMs: number | undefined;
@@ -62,6 +64,7 @@ export class Database {
     this.#seen = new LastingValue(parts.instance?.seen);
     this.#writer = parts.nonce();
     this.#connection = new RenewedConnection(parts);
+    this.#routines = new RoutineUpdate(logPart, parts);
   }
 
   /** Whether the next exchange may go to another server than the last. */
@@ -80,6 +83,7 @@ export class Database {
       if (this.#end !== undefined) throw this.#end;
       const connection = this.#connect();
       if (!this.#isPrepared) await this.#prepare(connection);
+      if (this.#routines.isDue) await this.#routines.attempt(connection);
       if (this.#snapshot === 'wanted') {
         await connection.send(this.#statements.freeze);
         this.#snapshot = 'held';
@@ -212,6 +216,7 @@ export class Database {
       await connection.send(this.#statements.install).catch((error: unknown) => {
         throw installationFailure(this.endpoint, options.schema, error);
       });
+    this.#routines.note(found.revision ?? logPart.revision);
     this.#isPrepared = true;
     if (!isFirst) return;
     const at = `PostgreSQL at ${this.endpoint}`;

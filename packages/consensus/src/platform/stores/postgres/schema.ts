@@ -1,11 +1,15 @@
 /**
- * The tables and functions of a store in PostgreSQL. A later release adds functions under the next suffix, so that two
- * releases can run side by side. `exchange.ts` and `continuity.ts` have the types of their JSON.
+ * The tables and functions of a store in PostgreSQL. `installation.ts` says how they may change, and `exchange.ts` and
+ * `continuity.ts` have the types of their JSON.
  *
  * Rows that change often are found from the top of an index that ends in the revision. A lookup therefore meets the live
  * row first, however many dead ones another user's long transaction keeps from being vacuumed.
  */
 import { presenceMs } from '../store.ts';
+import { installationOf, revisionIn, revisionMark, type SchemaPart, s, schemaName } from './installation.ts';
+
+/** That of the routines. */
+const revision = 1;
 
 /** A watch that is further behind has to read the keys instead. */
 export const commitsKept = 8_192;
@@ -17,6 +21,8 @@ export const routineNames = ['admit_1', 'write_1', 'read_1', 'exchange_1'] as co
 export interface Inspection {
   readonly isReplica: boolean;
   readonly isInstalled: boolean;
+  /** That of the routines, if they are installed. */
+  readonly revision?: number | null;
   /** The functions name their schema, so after a renaming they would use whichever schema has the old name. */
   readonly isRenamed: boolean;
   /** Those of {@link tableNames} and {@link routineNames} that the schema lacks. */
@@ -35,6 +41,7 @@ const installed = `FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHER
 export const inspection = `SELECT json_build_object(
   'isReplica', pg_is_in_recovery(),
   'isInstalled', EXISTS (SELECT ${installed} = $1),
+  'revision', (SELECT ${revisionIn('prosrc')} ${installed} = $1 LIMIT 1),
   'isRenamed', EXISTS (SELECT ${installed} = $1 AND strpos(prosrc, '"' || nspname || '".read_1') = 0),
   'missing', ARRAY(
     SELECT part FROM unnest('{${tableNames}}'::name[]) part
@@ -53,9 +60,6 @@ export const inspection = `SELECT json_build_object(
     EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical') OR
     EXISTS (SELECT FROM pg_stat_replication WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = pid))))`;
 
-/** Stands for the name of the schema. */
-const name = '<schema>';
-const s = `"${name}"`;
 /** The plans are cached while the tables are still tiny, so they must not depend on statistics. */
 const settings = `SET search_path = pg_catalog SET enable_seqscan = off SET enable_bitmapscan = off SET enable_sort = off
   SET jit = off SET plan_cache_mode = force_generic_plan SET lock_timeout = '2500ms'`;
@@ -232,6 +236,7 @@ const exchange = `
 -- It commits by itself, so a client that freezes holds no lock, and a large answer is sent after the commit.
 CREATE PROCEDURE ${s}.exchange_1(p text, me text, seen jsonb, since bigint, reads jsonb, writes jsonb, bytes bytea, change jsonb,
   INOUT facts json, INOUT written json, INOUT reading json) LANGUAGE plpgsql AS $$
+${revisionMark(revision)}
 BEGIN
   -- The role may have other defaults, and only a new transaction can change its isolation.
   COMMIT;
@@ -257,22 +262,20 @@ const fetch = `SELECT number, encode(value, 'base64') FROM (
     LATERAL (SELECT k.value FROM ${s}.keys k WHERE k.key = write->>0 AND k.revision = (write->>1)::bigint LIMIT 1) k
 ) page WHERE bytes_before < $4::bigint AND (SELECT ${s}.admit_1($1, $3, NULL, false)) IS NULL ORDER BY number`;
 
-/** Any number of instances may run it at once. */
-const installation = `BEGIN ISOLATION LEVEL READ COMMITTED;
-DO $install$ BEGIN
-PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${name}'));
-IF EXISTS (SELECT ${installed} = '${name}') THEN RETURN; END IF;
--- IF NOT EXISTS would need the right to create schemas even if this one exists.
-IF to_regnamespace('${s}') IS NULL THEN CREATE SCHEMA ${s}; END IF;
-${[tables, admit, write, read, exchange].join('\n')}
-END $install$;
-COMMIT;`;
+export const logPart: SchemaPart = {
+  revision,
+  routines: [admit, write, read, exchange].join('\n'),
+  entry: 'exchange_1',
+  table: 'keys',
+  before: `-- IF NOT EXISTS would need the right to create schemas even if this one exists.
+IF to_regnamespace('${s}') IS NULL THEN CREATE SCHEMA ${s}; END IF;${tables}`,
+};
 
 /** @param schema has been checked to need no escaping. All values are parameters, so the server's log shows none */
 export function statementsFor(schema: string) {
-  const named = (text: string): string => text.replaceAll(name, schema);
+  const named = (text: string): string => text.replaceAll(schemaName, schema);
   return {
-    install: named(installation),
+    install: installationOf(logPart, schema).install,
     exchange: named(`CALL ${s}.exchange_1($1, $2, $3, $4, $5, $6, $7, $8, NULL, NULL, NULL)`),
     read: named(`SELECT NULL, NULL, ${s}.read_1($1, $2, $3, $4, $5)`),
     fetch: named(fetch),
