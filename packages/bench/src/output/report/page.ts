@@ -7,7 +7,6 @@
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import type { BenchResult } from '../../measurement/result.ts';
 import { showElection, simulatedNote } from '../../measurement/settings-text.ts';
 import { showBytes, showCount, showMs } from '../../platform/numbers.ts';
@@ -21,11 +20,11 @@ import { type Html, html, jsonForScript, trustedMarkup, wholeWords } from './htm
 import { readingNotes } from './reading-notes.ts';
 import { limitSection, runSection, summaryTable, verdictBanner } from './sections.ts';
 
-const require = createRequire(import.meta.url);
-
-function chartLibraryAsset(name: string): string {
-  return readFileSync(require.resolve(`uplot/dist/${name}`), 'utf8');
-}
+/** The paths are literal, so that file tracers find them. */
+const chartLibrary = {
+  script: () => readFileSync(new URL(import.meta.resolve('uplot/dist/uPlot.iife.min.js')), 'utf8'),
+  style: () => readFileSync(new URL(import.meta.resolve('uplot/dist/uPlot.min.css')), 'utf8'),
+};
 
 /** The only text that a script element may not hold is its own end. */
 function inlineScript(source: string): Html {
@@ -42,9 +41,9 @@ function policyFor(scripts: readonly Html[]): string {
 
 /** Renders a result as an HTML page. The output is deterministic. */
 export function renderReport(result: BenchResult): string {
-  const scripts = [inlineScript(chartLibraryAsset('uPlot.iife.min.js')), inlineScript(ownAsset('charts.js'))];
+  const scripts = [inlineScript(chartLibrary.script()), inlineScript(ownAsset('charts.js'))];
   const styles = trustedMarkup(
-    `${chartLibraryAsset('uPlot.min.css')}\n${ownAsset('chart.css')}\n${ownAsset('report.css')}`,
+    `${chartLibrary.style()}\n${ownAsset('chart.css')}\n${ownAsset('report.css')}`,
   );
   const title = `Quorate bench: ${[...new Set(result.runs.map(({ algorithm }) => algorithm))].join(', ')}`;
   const headline = headlineOf(result.runs);
