@@ -6,6 +6,7 @@ import { CodedError, printableLines } from '@quorate/core';
 import { withoutSecrets } from '@quorate/core/internal';
 import { Command, CommanderError } from 'commander';
 import { addBackup, addRestore } from './commands/backup.ts';
+import { addBuild } from './commands/build.ts';
 import { addConsole } from './commands/console.ts';
 import { addInspect } from './commands/inspect.ts';
 import { addMembers, addReplace } from './commands/members.ts';
@@ -45,6 +46,7 @@ const commandsByHeading = {
     addFiles,
     addSql,
   ],
+  'Build an app:': [addBuild],
 };
 
 const description =

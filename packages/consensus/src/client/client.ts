@@ -129,6 +129,11 @@ export class Client {
     return [...this.#unsent].reduce((sum, session) => sum + session.commandsQueued, 0);
   }
 
+  /** Whether a call is unsent or unanswered, apart from queries that wait for a change. */
+  get hasCallsInFlight(): boolean {
+    return this.commandsQueued > 0 || this.#requests.isBusy;
+  }
+
   get leader(): NodeId | undefined {
     return this.#view.leader;
   }

@@ -12,6 +12,8 @@ export class Traffic {
   /** The calls of durable actors, by definition and method. Each is recorded once, with its waits and repetitions. */
   readonly actorCalls = new Map<string, Map<string, Meter>>();
   commandsInFlight = 0;
+  /** The commands and reads of actors that are rows, which no client sends. */
+  rowCallsInFlight = 0;
   elections = 0;
 
   constructor(clock: Clock) {

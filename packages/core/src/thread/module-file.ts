@@ -8,14 +8,15 @@
 import { statSync } from 'node:fs';
 import { posix } from 'node:path';
 
+/** In the order of preference. tsdown emits `.mjs` for any source, and `quorate build` emits `.js`. */
 const otherExtensions: Readonly<Record<string, readonly string[]>> = {
-  '.js': ['.ts', '.tsx'],
-  '.mjs': ['.mts'],
-  '.cjs': ['.cts'],
-  '.ts': ['.js'],
-  '.tsx': ['.js'],
-  '.mts': ['.mjs'],
-  '.cts': ['.cjs'],
+  '.js': ['.ts', '.tsx', '.mjs'],
+  '.mjs': ['.mts', '.js'],
+  '.cjs': ['.cts', '.js'],
+  '.ts': ['.js', '.mjs'],
+  '.tsx': ['.js', '.mjs'],
+  '.mts': ['.mjs', '.js'],
+  '.cts': ['.cjs', '.js'],
 };
 
 /** `url` itself, unless its file is missing and its source or its compiled form exists. */
@@ -37,7 +38,7 @@ export function newerSourceOf(url: string): string | undefined {
   const compiled = new URL(url);
   if (!compiled.pathname.endsWith('js') || compiled.pathname.includes('/node_modules/')) return undefined;
   try {
-    const source = otherFormsOf(compiled).find(exists);
+    const source = otherFormsOf(compiled).find((form) => !form.pathname.endsWith('js') && exists(form));
     if (source === undefined) return undefined;
     return statSync(source).mtimeMs > statSync(compiled).mtimeMs + sameTimeMs ? source.href : undefined;
   } catch {

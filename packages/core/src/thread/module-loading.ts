@@ -10,6 +10,7 @@ import { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { isMainThread } from 'node:worker_threads';
 import { systemClock } from '../clock.ts';
 import { CodedError, codeFoldersOf, messageOf, placeOf, placeUrlOf } from '../coded-error.ts';
 import { inTime } from '../deadline.ts';
@@ -61,6 +62,8 @@ async function loadWith(
   if (shortage !== undefined) throw tooManyFiles(url, shortage);
   importedUrls.add(url);
   warnIfStale(url);
+  // The stacks of what `quorate build` has made should name the sources. The main thread is left to the app.
+  if (!isMainThread && url.includes('/.quorate/')) process.setSourceMapsEnabled(true);
   if (isTypeScript.test(new URL(url).pathname)) {
     // A failure is not kept: tsx may be installed beside another module, and the error names this one.
     tsxRegistration ??= registerTsx(url).catch((error) => {

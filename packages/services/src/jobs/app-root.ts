@@ -1,7 +1,7 @@
 /** Finds the root of the app: the folder to which the paths of tasks in the log are relative. */
 import { realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const installedAt = import.meta.url.indexOf('/node_modules/');
@@ -23,14 +23,22 @@ export function findAppRoot(): URL {
   const starts = [process.argv[1], '.']
     .flatMap((path) => realPathOf(path) ?? [])
     .filter((path) => !path.startsWith(modules));
-  const [linking] = starts.flatMap((start) => folderLinkingTo(modules, start) ?? []);
+  // Deployment tools give each release a folder whose `node_modules` is a link to one that all releases share.
+  const [linking] = starts.flatMap((start) => folderWithLink('node_modules', modules, start) ?? []);
   return linking === undefined ? installRoot : pathToFileURL(join(linking, '/'));
 }
 
-/** Deployment tools give each release a folder whose `node_modules` is a link to one that all releases share. */
-function folderLinkingTo(modules: string, folder: string): string | undefined {
-  if (realPathOf(join(folder, 'node_modules')) === modules) return folder;
-  return dirname(folder) === folder ? undefined : folderLinkingTo(modules, dirname(folder));
+/** The app around `folder` whose `node_modules/quorate` is a link to this package's workspace. */
+export function linkingAppOf(folder: string): URL | undefined {
+  if (installedAt >= 0) return undefined;
+  const app = folderWithLink('node_modules/quorate', resolve(fileURLToPath(installRoot)), folder);
+  return app === undefined ? undefined : pathToFileURL(join(app, '/'));
+}
+
+/** The nearest of `folder` and its ancestors in which `link` leads to `target`. */
+function folderWithLink(link: string, target: string, folder: string): string | undefined {
+  if (realPathOf(join(folder, link)) === target) return folder;
+  return dirname(folder) === folder ? undefined : folderWithLink(link, target, dirname(folder));
 }
 
 function realPathOf(path: string | undefined): string | undefined {

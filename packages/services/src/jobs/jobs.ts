@@ -467,9 +467,7 @@ export class Jobs implements AsyncDisposable {
    */
   async close(options: JobsCloseOptions = {}): Promise<void> {
     let isDraining = false;
-    // A computed time may have run out, or have a fraction.
-    const givenMs = options?.drainMs;
-    const drainMs = typeof givenMs === 'number' ? Math.max(0, Math.ceil(givenMs)) : givenMs;
+    const drainMs = drainMsOf(options);
     const start = async (own: CallOptions): Promise<void> => {
       const isLast = !this.#isReleased && this.#ownWorkers?.release() === true;
       this.#isReleased = true;
@@ -485,7 +483,6 @@ export class Jobs implements AsyncDisposable {
       if (drainMs) await drained?.catch(() => undefined);
       await Promise.all([drained, this.#cancelCalls(own)]);
     };
-    if (drainMs !== undefined) checkWhole('drainMs', drainMs, 0, drainMsMax);
     try {
       await cleanUp(this.#lifetime.group.clock, options, start, allowed.close);
     } catch (error) {
@@ -585,6 +582,15 @@ export class Jobs implements AsyncDisposable {
     this.#lease.noteUse(this.#calls > 0);
     return this.#lease;
   }
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function drainMsOf(options: { readonly drainMs?: number | undefined }): number | undefined {
+  // A computed time may have run out, or have a fraction.
+  const givenMs = options?.drainMs;
+  const drainMs = typeof givenMs === 'number' ? Math.max(0, Math.ceil(givenMs)) : givenMs;
+  if (drainMs !== undefined) checkWhole('drainMs', drainMs, 0, drainMsMax);
+  return drainMs;
 }
 
 const queueClients = new WeakMap<Jobs, QueueClient>();

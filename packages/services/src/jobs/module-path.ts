@@ -7,7 +7,8 @@ import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { existingModuleUrl } from '@quorate/core/internal';
 import { fitsIn, invalid, nameBytesMax } from '../format/limits.ts';
-import { findAppRoot, installRoot } from './app-root.ts';
+import { findAppRoot, installRoot, linkingAppOf } from './app-root.ts';
+import { builtUrlOf } from './built-folders.ts';
 
 let knownRoot: URL | undefined;
 /** Earlier releases named tasks relative to `installRoot`, and their jobs have to finish. */
@@ -16,6 +17,15 @@ let mayUseInstallRoot = true;
 function rootOf(): URL {
   knownRoot ??= findAppRoot();
   return knownRoot;
+}
+
+/**
+ * For `embed`, whose modules have to lie inside the root. After `npm link`, the root would be the checkout of Quorate, so
+ * the app around `folder` takes its place. Other apps keep the paths that their jobs have always had.
+ */
+export function appRootAround(folder: string): URL {
+  if (linkedAppRoot() === undefined) knownRoot = linkingAppOf(folder) ?? knownRoot;
+  return rootOf();
 }
 
 /** For the settings of the workers. Undefined if their threads find the root by themselves. */
@@ -75,6 +85,8 @@ function isPlainName(segment: string): boolean {
 
 export function moduleUrlOf(path: string): string {
   const url = new URL(`./${path}`, rootOf()).href;
+  const built = builtUrlOf(url);
+  if (built !== undefined) return built;
   if (!mayUseInstallRoot || linkedAppRoot() === undefined || exists(url)) return url;
   const former = new URL(`./${path}`, installRoot).href;
   return exists(former) ? former : url;

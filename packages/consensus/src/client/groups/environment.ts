@@ -44,6 +44,8 @@ export interface Environment extends Capabilities {
   openRows?(name: string, options: CallOptions): Promise<RowGroup>;
   /** @internal Set in the app's thread if `openRows` is. */
   readonly rowCatalog?: RowCatalog;
+  /** Whether this process waits for the answer to a command, or to a query that waits for no change. */
+  hasCallsInFlight?(): boolean;
   /** The URL that this process has for a key of `stateMachines`. */
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */

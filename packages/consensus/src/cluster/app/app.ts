@@ -126,6 +126,9 @@ export class App {
       warn: this.#process.warn,
       process: this.#process,
       meterOfCalls: (definition, method) => this.traffic.meterOfCalls(definition, method),
+      hasCallsInFlight: () =>
+        this.traffic.rowCallsInFlight > 0 ||
+        [...this.clients.started.values()].some((client) => client.hasCallsInFlight),
       moduleOf: (key) => this.modules.supplied.get(key),
       versionInForceOf: (name, options) => this.connection.named.versionInForceOf(name, options),
       queryActors: (...given) => this.connection.named.queryActors(...given),

@@ -98,13 +98,16 @@ export class RowClient {
       const isMetered = commands > 0 || (action === 'query' && !waits);
       const noteAnswered = isMetered ? traffic.sending(commands > 0 ? 'commands' : 'reads') : undefined;
       traffic.commandsInFlight += commands;
+      traffic.rowCallsInFlight += Number(isMetered);
       this.#send(action, target, call).then(
         () => {
           traffic.commandsInFlight -= commands;
+          traffic.rowCallsInFlight -= Number(isMetered);
           noteAnswered?.(1);
         },
         (error: unknown) => {
           traffic.commandsInFlight -= commands;
+          traffic.rowCallsInFlight -= Number(isMetered);
           fail(call, error);
         },
       );

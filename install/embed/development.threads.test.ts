@@ -1,0 +1,134 @@
+// @module-tag slow
+/** With `reload`, the next `open` after an edit has the new code. */
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { App } from '../app.ts';
+import { commandLoop, greet, room, roomApp, type Server, startServer } from './room-app.ts';
+
+const isInCi = process.env['QUORATE_TEST_MODE'] === 'ci';
+
+/** @param more further options of `embed` */
+function startDevelopment(app: App, more: string): Server {
+  app.write(
+    'main.mjs',
+    `import { embed } from 'quorate/embed';
+     const options = { actors: { room: {} }, tasks: { greet: {} }, nodes: 1, ${more} };
+     const quorate = embed(options);
+     ${commandLoop}`,
+  );
+  app.write('tmp/.keep', '');
+  return startServer(app, 'main.mjs', { NODE_ENV: 'development', TMPDIR: join(app.folder, 'tmp') });
+}
+
+const bumpAndGreet = `
+  const { actors, jobs, tasks } = await quorate.open();
+  return [await actors.room.at('a').bump(1), await jobs.run(tasks.greet, 'Ann')];`;
+
+test('edits of an actor, a helper and a task take effect, and data in memory stays', async () => {
+  const app = roomApp();
+  const server = startDevelopment(app, `storage: 'memory'`);
+  expect(await server.run(bumpAndGreet)).toEqual([1, 'Hello, Ann!']);
+  app.write('lib/step.ts', 'export const step = 10;');
+  app.write('actors/greet.ts', greet.replace('Hello', 'Hi'));
+  expect(await server.run(bumpAndGreet)).toEqual([11, 'Hi, Ann!']);
+
+  // The app's thread has to import the second file again too, or it would not know the method.
+  app.write('actors/more.ts', 'export default {};');
+  app.write('actors/room.ts', `import more from './more';\n${room.replace('// more methods', '...more,')}`);
+  await server.run('await quorate.open();');
+  app.write('actors/more.ts', `export default { ping: () => 'pong' };`);
+  const ping = `return (await quorate.open()).actors.room.at('a').ping();`;
+  expect(await server.run(ping)).toBe('pong');
+
+  await server.run('globalThis.former = await quorate.open();');
+  const mistakes = [
+    ['export default {', 'actors/more.ts:1:17: Expected identifier but found end of file'],
+    [`throw new Error('at the top');\nexport default {};`, 'actors/more.ts:1:7'],
+  ] as const;
+  for (const [text, message] of mistakes) {
+    app.write('actors/more.ts', text);
+    await expect(server.run(ping)).rejects.toThrow(message);
+    expect(await server.run(`return former.actors.room.at('a').ping();`)).toBe('pong');
+  }
+  app.write('actors/more.ts', `export default { ping: () => 'pong' };`);
+  expect(await server.run('return former === (await quorate.open());')).toBe(true);
+  rmSync(join(app.folder, '.quorate'), { recursive: true });
+  expect(await server.run(bumpAndGreet)).toEqual([21, 'Hi, Ann!']);
+
+  const afterNewKey = await server.run(`
+    const newer = await embed({ ...options, actors: { room: {}, 'room.1': {} } }).open();
+    return [Object.keys(newer.actors), newer === (await quorate.open())];`);
+  expect(afterNewKey).toEqual([['room', 'room.1'], true]);
+
+  const temporary = () =>
+    readdirSync(join(app.folder, 'tmp')).filter((name) => name.startsWith('quorate-embed'));
+  expect(temporary()).toHaveLength(1);
+  await server.run('await quorate.close();');
+  expect(temporary()).toEqual([]);
+  expect(server.stderr()).toBe('');
+});
+
+test('a reload lets calls and tasks in flight finish, and reloads tasks on the event loop', async () => {
+  const app = roomApp();
+  const slow = 'slow() { for (const end = Date.now() + 400; Date.now() < end; ); return 1; },';
+  app.write('actors/room.ts', room.replace('// more methods', slow));
+  app.write(
+    'actors/greet.ts',
+    greet.replace('(name: string) => {', 'async (name) => { await globalThis.hold?.();'),
+  );
+  const server = startDevelopment(app, `storage: { directory: 'data' }, jobs: { threads: false }`);
+  await server.run('globalThis.former = await quorate.open();');
+  app.write('actors/greet.ts', greet.replace('Hello', 'Hi'));
+  const results = await server.run(`
+    const { actors, jobs, tasks } = former;
+    const watch = actors.room.watch('a');
+    const calls = [];
+    // The end of the watch shows that the reload has begun to stop the cluster.
+    const watched = (async () => { for await (const _ of watch); })();
+    const keepCalling = async (call) => { for (;;) await call(); };
+    const ends = [() => actors.room.at('b').slow(), () => actors.room.get('b')].map((call) =>
+      keepCalling(call).catch((error) => error.message));
+    await new Promise((begun) => {
+      globalThis.hold = () => (begun(), watched);
+      calls.push(jobs.run(tasks.greet, 'Ann'));
+    });
+    const reloaded = await quorate.open();
+    return [...(await Promise.all([...calls, ...ends])), await reloaded.jobs.run(tasks.greet, 'Ann')];`);
+  const closed = 'this DurableActors is closed';
+  expect(results).toEqual(['Hello, Ann!', closed, closed, 'Hi, Ann!']);
+});
+
+test('a guest of a shared directory warns that the code of the owner applies', async () => {
+  const app = roomApp();
+  const options = `storage: { directory: 'data', shared: true }`;
+  const owner = startDevelopment(app, options);
+  expect(await owner.run(bumpAndGreet)).toEqual([1, 'Hello, Ann!']);
+  app.write('lib/step.ts', 'export const step = 10;');
+  const guest = startDevelopment(app, options);
+  expect(await guest.run(bumpAndGreet)).toEqual([2, 'Hello, Ann!']);
+  await expect.poll(guest.stderr).toContain('another process owns the shared directory, so its code applies');
+  expect(await owner.run(bumpAndGreet)).toEqual([12, 'Hello, Ann!']);
+});
+
+test.runIf(existsSync('/proc/self'))(
+  'edits leave no threads or descriptors behind',
+  { timeout: 240_000 },
+  async () => {
+    const app = roomApp();
+    const server = startDevelopment(app, `storage: { directory: 'data' }, jobs: { concurrency: 1 }`);
+    const counts = () => ['task', 'fd'].map((name) => readdirSync(`/proc/${server.pid}/${name}`).length);
+    let count = 0;
+    const edit = async (step: number) => {
+      app.write('lib/step.ts', `export const step = ${step};`);
+      count += step;
+      expect(await server.run(bumpAndGreet)).toEqual([count, 'Hello, Ann!']);
+    };
+    await edit(1);
+    await edit(2);
+    const [threads = 0, descriptors = 0] = counts();
+    for (let step = 3; step <= (isInCi ? 7 : 51); step++) await edit(step);
+    await expect.poll(() => counts()[0]).toBeLessThanOrEqual(threads);
+    await expect.poll(() => counts()[1]).toBeLessThanOrEqual(descriptors);
+  },
+);

@@ -1,0 +1,204 @@
+// @module-tag slow
+/** `embed` in an esbuild bundle, whose output runs in another folder without the sources and without esbuild. */
+import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { expect, test } from 'vitest';
+import { root } from '../../build/workspace.js';
+import type { App } from '../app.ts';
+import {
+  commandLoop,
+  emptyApp,
+  linkQuorate,
+  quorateCommand,
+  room,
+  roomApp,
+  startServer,
+} from './room-app.ts';
+
+const main = `
+  import { embed } from 'quorate/embed';
+  import greet from './actors/greet';
+  import room from './actors/room';
+
+  const options = { actors: { room, 'room.0': room }, tasks: { greet }, storage: { directory: './data' }, nodes: 1 };
+  const quorate = embed(options);
+  process.once('SIGTERM', () => {
+    process.disconnect();
+    void quorate.close();
+  });
+  Object.assign(globalThis, { embed, options, quorate });
+  ${commandLoop}`;
+
+async function bundle(app: App, outfile: string): Promise<void> {
+  app.write('main.ts', main);
+  const options = { bundle: true, platform: 'node', format: 'esm', logLevel: 'error' } as const;
+  await build({
+    ...options,
+    absWorkingDir: app.folder,
+    entryPoints: ['main.ts'],
+    outfile,
+    external: ['quorate'],
+    banner: {
+      js: `const require = process.getBuiltinModule('module').createRequire(import.meta.url), __dirname = '', __filename = '';`,
+    },
+  });
+}
+
+/** Unlike a link, a copy makes the folder of the app the root, and has no esbuild beside it. */
+function installQuorate(app: App): void {
+  const packages = ['core', 'storage', 'consensus', 'services'].map((name) => `packages/${name}`);
+  const filter = (path: string) => !/\/(src|test|node_modules|\.turbo)$|\.(ts|map)$/.test(path);
+  for (const path of ['package.json', ...packages])
+    cpSync(join(root, path), join(app.folder, 'node_modules/quorate', path), { recursive: true, filter });
+  for (const name of ['comlink', 'croner', 'msgpackr', 'piscina'])
+    symlinkSync(join(root, 'node_modules', name), join(app.folder, 'node_modules', name));
+}
+
+test('the copied output runs actors and tasks, survives a crash, and ends on SIGTERM', async () => {
+  const source = roomApp();
+  await bundle(source, 'dist/main.mjs');
+  const { stdout } = await source.run('node', quorateCommand, 'build', '--out', 'dist');
+  expect(stdout).toBe('Built 3 modules in dist/.quorate: greet, parts/unit, room\n');
+  const app = emptyApp();
+  cpSync(join(source.folder, 'dist'), app.folder, { recursive: true });
+  for (const name of ['actors', 'lib', 'dist']) rmSync(join(source.folder, name), { recursive: true });
+  installQuorate(app);
+
+  const first = startServer(app, 'main.mjs');
+  await first.run('');
+  expect(existsSync(join(app.folder, 'data'))).toBe(false);
+  const results = await first.run(`
+    const [app, again] = await Promise.all([quorate.open(), embed({ ...options, storage: { directory: 'data/' } }).open()]);
+    const { actors, tasks, jobs } = app;
+    const stackOf = (promise) => promise.catch((error) => error.stack + error.cause?.stack);
+    const warned = new Promise((resolve) => app.cluster.on('warning', ({ message }) => message.includes('in line') && resolve(message)));
+    await jobs.enqueue(tasks.greet, 'Bob', { id: 'later', delayMs: 500 });
+    return {
+      isShared: app === again,
+      counts: [await actors.room.at('a').bump(2), await actors['room.0'].at('a').bump(5)],
+      greeting: await jobs.run(tasks.greet, 'Ann'),
+      actorStack: await actors.room.at('a').fail().catch(() => warned),
+      taskStack: await stackOf(jobs.run(tasks.greet, '', { retries: 0 })),
+      building: await import('quorate/embed').then((one) => one.buildModules({ folder: '.' })).catch((error) => error.message),
+    };`);
+  expect(results).toEqual({
+    isShared: true,
+    counts: [2, 5],
+    greeting: 'Hello, Ann!',
+    actorStack: expect.stringContaining('actors/room.ts:12:'),
+    taskStack: expect.stringContaining('actors/greet.ts:5:'),
+    building: expect.stringContaining('npm install --save-dev esbuild'),
+  });
+  await first.run(`await (await quorate.open()).actors.room.at('Cy').welcome();`);
+  await first.end('SIGKILL');
+
+  const second = startServer(app, 'main.mjs');
+  const afterCrash = await second.run(`
+    const { actors, jobs } = await quorate.open();
+    for await (const state of actors.room.watch('Cy'))
+      if (state.greeting !== '') return [state.greeting, await jobs.wait('later')];`);
+  expect(afterCrash).toEqual(['Hello, Cy!', 'Hello, Bob!']);
+
+  await second.run(`
+    const { actors } = await quorate.open();
+    const server = require('node:http').createServer(async (_, response) => {
+      for await (const state of actors.room.watch('a')) response.write('data: ' + state.count + '\\n\\n');
+      response.end();
+    });
+    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const stream = await fetch('http://127.0.0.1:' + server.address().port, { headers: { connection: 'close' } });
+    void stream.text();
+    const acknowledged = [];
+    process.prependOnceListener('SIGTERM', () => {
+      server.close();
+      for (let at = 0; at < 200; at++) actors.room.at('b').bump(1).then((count) => acknowledged.push(count));
+    });
+    process.once('exit', () => console.error(acknowledged.length));`);
+  const signalledAtMs = performance.now();
+  expect(await second.end('SIGTERM')).toBe(0);
+  expect(performance.now() - signalledAtMs).toBeLessThan(5_000);
+  expect(second.stderr()).toBe('200\n');
+
+  const third = startServer(app, 'main.mjs');
+  const afterClose = await third.run(`
+    const { count } = await (await quorate.open()).actors.room.get('b');
+    await quorate.close();
+    return [count, await embed(options).open().catch((error) => error.code)];`);
+  expect(afterClose).toEqual([200, 'ERR_STOPPED']);
+});
+
+test('a build that is missing, out of date or out of place is rejected, and the next call tries again', async () => {
+  const app = roomApp();
+  await bundle(app, 'main.mjs');
+  const server = startServer(app, 'main.mjs');
+  const buildModules = (options = '{}') =>
+    server.run(`await (await import('quorate/embed')).buildModules(${options});`);
+  const open = (more = '') => server.run(`await embed({ ...options, ${more} }).open();`);
+  const invalid = (text: string) => ({ code: 'ERR_MODULE_INVALID', message: expect.stringContaining(text) });
+
+  await expect(open()).rejects.toMatchObject(
+    invalid(`no build in ${app.folder}/.quorate: run "quorate build"`),
+  );
+  await expect(open('reload: true, tasks: { greeet: {} }')).rejects.toMatchObject(
+    invalid('create actors/greeet.ts or correct the key. The build has greet, parts/unit, room'),
+  );
+  await expect(open()).rejects.toMatchObject(invalid('is a development build'));
+  await buildModules();
+  await expect(open('actors: { greet: {} }')).rejects.toMatchObject(invalid('created by defineDurableActor'));
+  await expect(open(`storage: { directory: '.quorate/data' }`)).rejects.toThrow('which builds replace');
+  await expect(open('actor: {}')).rejects.toThrow('unknown option actor; allowed: actors, tasks');
+  await expect(open('storage: { postgres: undefined }')).rejects.toMatchObject({
+    code: 'ERR_OPTION_INVALID',
+  });
+  await server.run('await embed({ storage: { postgres: undefined } }).close();');
+  await open();
+  await expect(open('tasks: { other: {} }')).rejects.toThrow(
+    'another call of embed runs this storage without tasks.other',
+  );
+  await server.end('SIGKILL');
+
+  app.write('actors/room.ts', room.replace('// more methods', 'reset() {},'));
+  await bundle(app, 'main.mjs');
+  await expect(startServer(app, 'main.mjs').run('await quorate.open();')).rejects.toMatchObject(
+    invalid('actors.room lacks the method reset there: run "quorate build"'),
+  );
+
+  const elsewhere = emptyApp();
+  cpSync(join(app.folder, '.quorate'), join(elsewhere.folder, '.quorate'), { recursive: true });
+  rmSync(join(app.folder, '.quorate'), { recursive: true });
+  await expect(
+    startServer(app, 'main.mjs').run(`process.chdir('${elsewhere.folder}'); await quorate.open();`),
+  ).rejects.toMatchObject(invalid(`${elsewhere.folder}/.quorate is outside of`));
+});
+
+test('a CommonJS app runs state machines, and tasks on its event loop', async () => {
+  const app = emptyApp();
+  linkQuorate(app);
+  app.write(
+    'src/actors/sum.cjs',
+    `const { defineStateMachine } = require('quorate');
+     module.exports = defineStateMachine({ version: 1 }, () => {
+       let sum = 0;
+       return { apply: (more) => (sum += more), query: () => sum, snapshot: () => sum, restore: (saved) => void (sum = saved) };
+     });`,
+  );
+  app.write('src/actors/double.js', 'exports.double = (number) => number * 2;');
+  app.write(
+    'src/actors/math/twice.ts',
+    `import { defineTask } from 'quorate/services'; import { double } from '../double'; export default defineTask(double);`,
+  );
+  app.write(
+    'main.cjs',
+    `const { embed, buildModules } = require('quorate/embed');
+     const sum = require('./src/actors/sum.cjs');
+     const quorate = embed({ stateMachines: { sum }, tasks: { 'math/twice': {} }, jobs: { threads: false }, storage: 'memory', nodes: 1 });
+     ${commandLoop}`,
+  );
+  const results = await startServer(app, 'main.cjs').run(`
+    await buildModules({ folder: 'src/actors' });
+    const { cluster, jobs, tasks } = await quorate.open();
+    const group = await cluster.openGroup('sum', { stateMachine: 'sum' });
+    return [await group.propose(3), await jobs.run(tasks['math/twice'], 4)];`);
+  expect(results).toEqual([3, 8]);
+});

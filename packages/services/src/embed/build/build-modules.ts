@@ -1,0 +1,111 @@
+/** `buildModules`, which `quorate build` calls. */
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, relative, resolve, sep } from 'node:path';
+import { optionInvalid } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
+import { type Compilation, compile } from './compile.ts';
+import { type Manifest, outputName, replaceOutput } from './output-folder.ts';
+import { modulesIn } from './source-folder.ts';
+
+/** Options for {@link buildModules}. Paths are relative to the working directory. */
+export interface BuildOptions {
+  /** The folder with the modules of actors, tasks and state machines. Default: `'actors'`. */
+  readonly folder?: string | undefined;
+  /** The directory that receives the folder `.quorate`. Default: the working directory. */
+  readonly out?: string | undefined;
+  /** Packages that stay imports, such as those with native code. They have to be installed where the output runs. */
+  readonly external?: readonly string[] | undefined;
+}
+
+/** What {@link buildModules} has written. */
+export interface BuildResult {
+  /** The absolute path of the folder `.quorate`. */
+  readonly output: string;
+  /** The path of each module in its folder, without the extension. */
+  readonly modules: readonly string[];
+  /** What may fail when the output runs, such as an `external` package that cannot be found from there. */
+  readonly warnings: readonly string[];
+}
+
+export interface CheckedBuildOptions {
+  readonly folder: string;
+  readonly out: string;
+  readonly external: readonly string[];
+}
+
+/**
+ * Compiles each module of a folder, with the helpers and packages that it imports, to `.quorate/NAME.js`, where
+ * {@link embed} finds it. It needs the package `esbuild`. A build that fails leaves the former output as it was.
+ *
+ * @throws `ERR_MODULE_INVALID` if esbuild or the folder is missing, or a module does not compile. The message names the file.
+ * @throws `ERR_FOREIGN_DATA` if `.quorate` holds anything that no build has written.
+ * @throws `ERR_OPTION_INVALID`, `ERR_DISK_FULL`, `ERR_DISK_FAILED`.
+ *
+ * @example
+ * ```ts
+ * import { buildModules } from 'quorate/embed';
+ *
+ * const { warnings } = await buildModules({ out: '.next/standalone', external: ['sharp'] });
+ * for (const warning of warnings) console.warn(warning);
+ * ```
+ */
+export async function buildModules(options: BuildOptions = {}): Promise<BuildResult> {
+  const { output, manifest, warnings } = await build(checkBuildOptions(options), false);
+  return { output, modules: manifest.modules, warnings };
+}
+
+export async function build(
+  { folder, out, external }: CheckedBuildOptions,
+  isDevelopment: boolean,
+): Promise<{ output: string; manifest: Manifest; inputs: readonly string[]; warnings: readonly string[] }> {
+  const output = resolve(out, outputName);
+  const modules = modulesIn(folder);
+  const { files, inputs, externals, warnings, developmentId }: Compilation = await compile({
+    modules,
+    external,
+    isDevelopment,
+  });
+  const manifest = {
+    folder: relative('.', folder).replaceAll(sep, '/') || '.',
+    modules: [...modules.keys()],
+    developmentId,
+  };
+  replaceOutput(output, files, manifest);
+  const missing = externals
+    .filter((name) => !isInstalledFor(output, name))
+    .map(
+      (name) =>
+        `the external package ${name} cannot be found from ${output}: install it where the output runs`,
+    );
+  return { output, manifest, inputs, warnings: [...warnings, ...missing] };
+}
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function checkBuildOptions(options: BuildOptions): CheckedBuildOptions {
+  const names = 'folder, out, external';
+  if (typeof options !== 'object' || options === null)
+    throw optionInvalid('options', options, `an object with ${names}`);
+  const { folder = 'actors', out = '.', external = [], ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw optionUnknown(unknown, names);
+  if (!isText(folder)) throw optionInvalid('folder', folder, 'a path');
+  if (!isText(out)) throw optionInvalid('out', out, 'a path');
+  if (!Array.isArray(external) || !external.every(isText))
+    throw optionInvalid('external', external, 'an array with the names of packages');
+  return { folder, out, external: [...external] };
+}
+
+function isText(value: unknown): value is string {
+  return typeof value === 'string' && value !== '';
+}
+
+/** It looks for the folder, because `require.resolve` rejects a package that offers only `import`. */
+function isInstalledFor(output: string, name: string): boolean {
+  const folders = createRequire(join(output, 'package.json')).resolve.paths(name);
+  return (
+    folders === null ||
+    process.versions['pnp'] !== undefined ||
+    folders.some((folder) => existsSync(join(folder, name)))
+  );
+}

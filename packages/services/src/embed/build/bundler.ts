@@ -1,0 +1,66 @@
+/** Runs the app's esbuild, and turns its failures into errors that name a cure. */
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { CodedError, messageOf } from '@quorate/core';
+import type * as Esbuild from 'esbuild';
+
+export type Bundle = Esbuild.BuildResult<{ write: false; metafile: true }>;
+
+const shownErrorsMax = 10;
+
+/** @throws CodedError ERR_MODULE_INVALID */
+export async function bundle(options: Esbuild.BuildOptions): Promise<Bundle> {
+  const esbuild = loadBundler('esbuild');
+  try {
+    return await esbuild.build({ ...options, write: false, metafile: true, logLevel: 'silent' });
+  } catch (cause) {
+    const { errors = [] } = cause as Partial<Esbuild.BuildFailure>;
+    const lines = errors.slice(0, shownErrorsMax).map(describe);
+    if (errors.length > shownErrorsMax) lines.push(`and ${errors.length - shownErrorsMax} more errors`);
+    const line = lines.join('\n') || `esbuild has failed: ${messageOf(cause)}`;
+    throw new CodedError('ERR_MODULE_INVALID', line, { file: errors[0]?.location?.file });
+  }
+}
+
+/** The name and the places are variables, so that no file tracer copies esbuild into the output for production. */
+function loadBundler(name: string): typeof Esbuild {
+  let cause: unknown;
+  for (const place of [resolve('package.json'), import.meta.url]) {
+    try {
+      return createRequire(place)(name);
+    } catch (error) {
+      cause ??= error;
+    }
+  }
+  const line = 'building actors and tasks needs one more package: npm install --save-dev esbuild';
+  throw new CodedError('ERR_MODULE_INVALID', line, {}, { cause });
+}
+
+export function describe({ text, location }: Esbuild.Message): string {
+  const place = location === null ? '' : `${location.file}:${location.line}:${location.column + 1}: `;
+  const cure = cureOf(text, location?.file ?? '');
+  return `${place}${text}${cure === undefined ? '' : `. ${cure}`}`;
+}
+
+function cureOf(text: string, file: string): string | undefined {
+  const [, missing] = /^Could not resolve "(.*)"$/.exec(text) ?? [];
+  const [, unreadable] = /^No loader is configured for ".*" files: (.*)$/.exec(text) ?? [];
+  const owner = packageOf(unreadable ?? file);
+  if (owner !== undefined) return `Leave the package out of the build with --external ${owner}`;
+  if (unreadable !== undefined) return 'Only JavaScript, TypeScript, JSON and text files can be imported';
+  if (missing === undefined) return undefined;
+  if (/^[./]/.test(missing)) return 'Create the file, or correct the path';
+  const name = packageNameOf(missing);
+  if (!/^(@[\w.-]+\/)?\w[\w.-]*$/.test(name))
+    return 'Correct the path, or add the alias to "paths" in tsconfig.json';
+  return `Run "npm install ${name}", or if it is an alias, add it to "paths" in tsconfig.json`;
+}
+
+function packageOf(file: string): string | undefined {
+  const parts = file.split('node_modules/');
+  return parts.length === 1 ? undefined : packageNameOf(parts.at(-1) ?? '');
+}
+
+export function packageNameOf(specifier: string): string {
+  return specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
+}

@@ -1,0 +1,117 @@
+/** Compiles the modules of a folder, in memory, into files that need nothing but Node and Quorate. */
+import { createHash } from 'node:crypto';
+import { posix, relative, resolve, sep } from 'node:path';
+import type { BuildOptions, Plugin } from 'esbuild';
+import { type Bundle, bundle, describe, packageNameOf } from './bundler.ts';
+import { outputName } from './output-folder.ts';
+
+export interface Compilation {
+  /** The text of each by its path in the output. */
+  readonly files: ReadonlyMap<string, string>;
+  /** The app's own files that were read. */
+  readonly inputs: readonly string[];
+  /** The packages of `external` that the output imports. */
+  readonly externals: readonly string[];
+  readonly warnings: readonly string[];
+  readonly developmentId: string | undefined;
+}
+
+interface Order {
+  /** The real path of each by its name. */
+  readonly modules: ReadonlyMap<string, string>;
+  readonly external: readonly string[];
+  readonly isDevelopment: boolean;
+}
+
+/** Stands for the output folder in an import, until it is known in which file the import ends up. */
+const outputMark = 'quorate-output:';
+
+/** @throws CodedError ERR_MODULE_INVALID */
+export async function compile({ modules, external, isDevelopment }: Order): Promise<Compilation> {
+  // The source maps lead from here to the sources, so stacks name the same files wherever the output is put.
+  const outdir = resolve(outputName);
+  const options: BuildOptions = {
+    absWorkingDir: process.cwd(),
+    entryPoints: Array.from(modules, ([name, path]) => ({ in: path, out: name })),
+    outdir,
+    bundle: true,
+    splitting: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20.19',
+    keepNames: true,
+    sourcemap: true,
+    sourcesContent: false,
+    external: ['quorate', ...external],
+    // Inlined CommonJS code expects these three.
+    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+    define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' },
+  };
+  // Only a bundle without kept modules checks the imports between them, and tells which are CommonJS.
+  const whole = await bundle(options);
+  const { inputs, outputs } = whole.metafile;
+  const developmentId = isDevelopment ? hashOf(whole) : undefined;
+  const formats = new Map(Object.entries(inputs).map(([path, { format }]) => [resolve(path), format]));
+  // An ES module cannot offer the named exports of a CommonJS module, so that is inlined like a package.
+  const kept = [...modules].filter(([, path]) => formats.get(path) !== 'cjs');
+  const plugin = keepModules(new Map(kept.map(([name, path]) => [path, name])), queryOf(developmentId));
+  const { outputFiles } = await bundle({ ...options, plugins: [plugin] });
+
+  const files = new Map<string, string>();
+  for (const { path, text } of outputFiles) {
+    const name = relative(outdir, path).replaceAll(sep, '/');
+    const toOutput = posix.relative(`/${posix.dirname(name)}`, '/') || '.';
+    if (/\.js(\.map)?$/.test(name)) files.set(name, text.replaceAll(outputMark, toOutput));
+  }
+  const imported = Object.values(outputs).flatMap(({ imports }) =>
+    imports.filter((one) => one.external).map(({ path }) => packageNameOf(path)),
+  );
+  return {
+    files,
+    inputs: [...formats.keys()].filter((path) => !path.includes(`${sep}node_modules${sep}`)),
+    externals: [...new Set(external.map(packageNameOf))].filter((name) => imported.includes(name)),
+    warnings: whole.warnings.map(describe),
+    developmentId,
+  };
+}
+
+/** Node never imports a URL twice, so each development build has its own URLs. */
+export function queryOf(developmentId: string | undefined): string {
+  return developmentId === undefined ? '' : `?build=${developmentId}`;
+}
+
+/**
+ * A module of the folder stays a file, so that it exists once and its `import.meta.url` keeps its meaning.
+ * @param names by the real path of the module
+ */
+function keepModules(names: ReadonlyMap<string, string>, query: string): Plugin {
+  return {
+    name: 'quorate',
+    setup(build) {
+      build.onResolve({ filter: /./ }, async ({ path, importer, resolveDir, kind, pluginData }) => {
+        if (
+          pluginData !== undefined ||
+          kind === 'entry-point' ||
+          importer.includes(`${sep}node_modules${sep}`)
+        )
+          return undefined;
+        const found = await build.resolve(path, { importer, resolveDir, kind, pluginData: 'nested' });
+        const name = names.get(found.path);
+        if (name === undefined) return undefined;
+        // `require` takes a path, and `import` a URL.
+        const file = kind.startsWith('require') ? `${name}.js` : `${urlPathOf(name)}.js${query}`;
+        return { path: `${outputMark}/${file}`, external: true };
+      });
+    },
+  };
+}
+
+export function urlPathOf(name: string): string {
+  return name.replace(/[%#?]/g, encodeURIComponent);
+}
+
+function hashOf({ outputFiles }: Bundle): string {
+  const hash = createHash('sha256');
+  for (const { path, contents } of outputFiles) hash.update(path).update(contents);
+  return hash.digest('hex').slice(0, 12);
+}

@@ -1,0 +1,124 @@
+/** Reads and replaces the folder `.quorate`. */
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { CodedError, messageOf, systemErrorName } from '@quorate/core';
+
+export const outputName = '.quorate';
+
+/** The field `quorate` in the output's `package.json`. */
+export interface Manifest {
+  /** The folder of the sources, relative to the working directory of the build. */
+  readonly folder: string;
+  readonly modules: readonly string[];
+  /** Only a development build has one. It is the hash of the code, and the query of each module's URL. */
+  readonly developmentId?: string | undefined;
+}
+
+const builtFile = /\.js(\.map)?$|^(package\.json|\.gitignore|\.DS_Store)$/;
+const stagingName = /^\.quorate-staging-\w{6}$/;
+/** A build needs its staging folder only while it writes the files. */
+const abandonedAfterMs = 600_000;
+/** An attempt fails only if another build has moved the output meanwhile. */
+const attemptsMax = 20;
+
+/** Undefined if the folder has a `package.json` that no build has written. @throws if it has none */
+export function manifestIn(output: string): Manifest | undefined {
+  const text = readFileSync(join(output, 'package.json'), 'utf8');
+  try {
+    const { quorate } = JSON.parse(text);
+    return typeof quorate.folder === 'string' && Array.isArray(quorate.modules) ? quorate : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Writes the files beside `output`, and then exchanges the folders. So the output is never a mix of two builds.
+ * @param files the text of each by its path in the output
+ * @throws CodedError ERR_FOREIGN_DATA, ERR_DISK_FULL, ERR_DISK_FAILED
+ */
+export function replaceOutput(output: string, files: ReadonlyMap<string, string>, manifest: Manifest): void {
+  const parent = dirname(output);
+  let staging: string | undefined;
+  try {
+    mkdirSync(parent, { recursive: true });
+    removeAbandoned(parent);
+    staging = mkdtempSync(`${output}-staging-`);
+    const built = join(staging, 'built');
+    const own = new Map([
+      ['.gitignore', '*\n'],
+      ['package.json', `${JSON.stringify({ type: 'module', quorate: manifest }, null, 2)}\n`],
+    ]);
+    for (const [path, text] of [...own, ...files]) {
+      mkdirSync(dirname(join(built, path)), { recursive: true });
+      writeFileSync(join(built, path), text);
+    }
+    exchange(built, output);
+  } catch (cause) {
+    if (cause instanceof CodedError) throw cause;
+    const errno = systemErrorName(cause);
+    const code = errno === 'ENOSPC' || errno === 'EDQUOT' ? 'ERR_DISK_FULL' : 'ERR_DISK_FAILED';
+    throw new CodedError(code, `${output} cannot be written: ${messageOf(cause)}`, { errno }, { cause });
+  } finally {
+    if (staging !== undefined) rmSync(staging, { recursive: true, force: true });
+  }
+}
+
+function exchange(built: string, output: string): void {
+  for (let attempt = 1; ; attempt++) {
+    const former = `${built}-replaced-${attempt}`;
+    try {
+      if (exists(output)) {
+        requireBuilt(output);
+        renameSync(output, former);
+      }
+      return renameSync(built, output);
+    } catch (error) {
+      if (exists(former) && !exists(output)) renameSync(former, output);
+      if (error instanceof CodedError || attempt === attemptsMax) throw error;
+    }
+  }
+}
+
+/** The folder could hold anything, even the data of a cluster. @throws CodedError ERR_FOREIGN_DATA */
+function requireBuilt(output: string): void {
+  const { ino } = lstatSync(output);
+  const reason = reasonToKeep(output);
+  if (reason === undefined) return;
+  if (lstatSync(output).ino !== ino) throw new Error('another build has replaced it');
+  const line = `${output} is not replaced, because ${reason}: move that away, and build again`;
+  throw new CodedError('ERR_FOREIGN_DATA', line, { path: output });
+}
+
+function reasonToKeep(output: string): string | undefined {
+  if (!lstatSync(output).isDirectory()) return 'it is a file or a link';
+  const names = readdirSync(output);
+  if (names.length === 0) return undefined;
+  if (!names.includes('package.json') || manifestIn(output) === undefined) return 'no build has made it';
+  const foreign = readdirSync(output, { recursive: true, withFileTypes: true }).find(
+    (entry) => !entry.isDirectory() && !builtFile.test(entry.name),
+  );
+  return foreign && `no build has written ${join(foreign.parentPath, foreign.name)}`;
+}
+
+/** A build that was killed has left its staging folder. */
+function removeAbandoned(parent: string): void {
+  for (const name of readdirSync(parent).filter((one) => stagingName.test(one))) {
+    const stats = lstatSync(join(parent, name), { throwIfNoEntry: false });
+    if (stats !== undefined && Date.now() - stats.mtimeMs > abandonedAfterMs)
+      rmSync(join(parent, name), { recursive: true, force: true });
+  }
+}
+
+function exists(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+}

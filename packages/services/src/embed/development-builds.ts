@@ -1,0 +1,49 @@
+/** Builds the folder again whenever a file that the last build has read was edited. */
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { build, type CheckedBuildOptions } from './build/build-modules.ts';
+import { modulesIn } from './build/source-folder.ts';
+import { BuiltModules } from './built-modules.ts';
+
+/** The times of files come from a coarser clock than `Date.now()`. */
+const fileTimeLagMs = 50;
+/** They decide how imports are resolved. */
+const configurations = ['tsconfig.json', 'jsconfig.json', 'package.json'];
+
+interface LastBuild {
+  readonly modules: BuiltModules;
+  readonly inputs: readonly string[];
+  /** Undefined if a file may have been edited while it was built. */
+  readonly stamp: string | undefined;
+}
+
+export class DevelopmentBuilds {
+  #last: LastBuild | undefined;
+
+  /** @throws CodedError as `buildModules` */
+  async current(options: CheckedBuildOptions, warn: (line: string) => void): Promise<BuiltModules> {
+    const last = this.#last;
+    if (last !== undefined && existsSync(last.modules.output) && last.stamp === stampOf(options, last.inputs))
+      return last.modules;
+    const startedAtMs = Date.now();
+    const { output, manifest, inputs: sources, warnings } = await build(options, true);
+    for (const warning of warnings) warn(warning);
+    const inputs = [...sources, ...configurations.map((name) => resolve(name))];
+    const stamp = stampOf(options, inputs);
+    const isSettled =
+      [...modulesIn(options.folder).keys()].join() === manifest.modules.join() &&
+      inputs.every((path) => (changedAtMsOf(path) ?? 0) < startedAtMs - fileTimeLagMs);
+    const modules = new BuiltModules(output, manifest, options.folder);
+    this.#last = { modules, inputs, stamp: isSettled ? stamp : undefined };
+    return modules;
+  }
+}
+
+function stampOf(options: CheckedBuildOptions, inputs: readonly string[]): string {
+  return JSON.stringify([options, [...modulesIn(options.folder)], inputs.map(changedAtMsOf)]);
+}
+
+/** Unlike the time of the modification, this one also advances when an older file is moved into place. */
+function changedAtMsOf(path: string): number | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.ctimeMs;
+}

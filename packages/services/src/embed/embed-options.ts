@@ -1,0 +1,138 @@
+/** The options and the results of `embed`. */
+import type { Cluster, ClusterOptions } from '@quorate/consensus';
+import { clusterOptionNames } from '@quorate/consensus/internal';
+import { optionInvalid } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
+import type { DurableActors } from '../actors/durable-actors.ts';
+import type { DurableActorDefinition } from '../actors/handlers.ts';
+import { checkFlag } from '../format/limits.ts';
+import type { Jobs, JobsOptions } from '../jobs/jobs.ts';
+import type { TaskDefinition, TaskUrl } from '../jobs/task.ts';
+import { type CheckedBuildOptions, checkBuildOptions } from './build/build-modules.ts';
+
+/** Options for {@link embed}. Those that are not listed here are passed to `Cluster.start`. */
+export interface EmbedOptions<Actors = unknown, Tasks = unknown>
+  extends Omit<ClusterOptions, 'stateMachines'> {
+  /**
+   * The definitions of durable actors, for their types. Each key is the name of the group, and of its module in `folder`.
+   * Keys such as `account.0` and `account.1` share the module `account`.
+   */
+  readonly actors?: Actors;
+  /** The definitions of tasks, for their types. Each key is the path of a module in `folder`, without the extension. */
+  readonly tasks?: Tasks;
+  /** The state machines of named groups, for `Cluster.openGroup`: definitions with keys as in `actors`, or URLs. */
+  readonly stateMachines?: Readonly<Record<string, URL | { readonly version: number }>>;
+  /** The folder of the modules, relative to the working directory. Default: `'actors'`. */
+  readonly folder?: string;
+  /** With `reload`, the packages that the build leaves as imports. */
+  readonly external?: readonly string[];
+  /** The options of `Jobs.open`. */
+  readonly jobs?: JobsOptions;
+  /**
+   * Whether `open` builds the folder, and restarts the cluster after an edit. Otherwise it loads the output of
+   * `quorate build`. Default: whether `NODE_ENV` is `development`.
+   */
+  readonly reload?: boolean;
+}
+
+/** The running cluster and its services. With `reload`, an edit replaces them, so get them from `open` in each request. */
+export interface EmbeddedApp<Actors = unknown, Tasks = unknown> {
+  readonly cluster: Cluster;
+  readonly jobs: Jobs;
+  /** The opened actors, by the keys of the option `actors`. */
+  readonly actors: {
+    readonly [Key in keyof Actors]: Actors[Key] extends DurableActorDefinition<
+      infer State,
+      infer Methods,
+      infer Collections
+    >
+      ? DurableActors<State, Methods, Collections>
+      : never;
+  };
+  /** The URLs for the calls of `jobs`, by the keys of the option `tasks`. */
+  readonly tasks: {
+    readonly [Key in keyof Tasks]: Tasks[Key] extends TaskDefinition ? TaskUrl<Tasks[Key]> : never;
+  };
+}
+
+/** What {@link embed} returns. */
+export interface Embedded<Actors = unknown, Tasks = unknown> {
+  /**
+   * Resolves with this process's one cluster for the `storage`, and starts it if it does not run. A failed start is
+   * repeated by the next call.
+   *
+   * With `reload`, the first call after an edit builds the folder and restarts the cluster on the same data. If the new
+   * code does not compile, the call rejects and the former cluster keeps running.
+   *
+   * @throws `ERR_MODULE_INVALID` if the build is missing or out of date, or a module does not compile or load.
+   * @throws `ERR_STOPPED` after {@link close}.
+   * @throws The errors of `Cluster.start`.
+   */
+  open(): Promise<EmbeddedApp<Actors, Tasks>>;
+  /**
+   * Ends the watches of the actors at once, lets the calls in flight finish, and stops the jobs and the cluster. After
+   * that, this process cannot open the `storage` with `embed` again.
+   *
+   * @example
+   * ```ts
+   * process.once('SIGTERM', () => void quorate.close({ drainMs: 20_000 }));
+   * ```
+   */
+  close(options?: {
+    /** How long the running tasks get to finish, as in `Jobs.close`. Default: 0. */
+    readonly drainMs?: number | undefined;
+  }): Promise<void>;
+}
+
+type Definitions = Readonly<Record<string, unknown>>;
+
+/** The options whose keys name modules of the folder. */
+export const moduleKinds = ['actors', 'tasks', 'stateMachines'] as const;
+
+export interface Settings extends Readonly<Record<(typeof moduleKinds)[number], Definitions>> {
+  readonly cluster: Omit<ClusterOptions, 'stateMachines'>;
+  readonly jobs: JobsOptions;
+  readonly build: CheckedBuildOptions;
+  readonly reload: boolean;
+}
+
+const optionNames = [
+  ...new Set([...moduleKinds, 'folder', 'external', 'jobs', 'reload', ...clusterOptionNames]),
+];
+
+/**
+ * It leaves the options of the cluster to `open`, because a framework's build may lack the variables that they come from.
+ * @throws CodedError ERR_OPTION_INVALID
+ */
+export function settingsOf(options: EmbedOptions): Settings {
+  if (typeof options !== 'object' || options === null)
+    throw optionInvalid('options', options, 'an object with storage, actors and tasks');
+  const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
+  if (unknown !== undefined) throw optionUnknown(unknown, optionNames.join(', '));
+  const {
+    actors,
+    tasks,
+    stateMachines,
+    folder,
+    external,
+    jobs = {},
+    reload = process.env['NODE_ENV'] === 'development',
+    ...cluster
+  } = options;
+  checkFlag('reload', reload);
+  return {
+    actors: definitionsOf('actors', actors),
+    tasks: definitionsOf('tasks', tasks),
+    stateMachines: definitionsOf('stateMachines', stateMachines),
+    cluster,
+    jobs,
+    build: checkBuildOptions({ folder, external }),
+    reload,
+  };
+}
+
+function definitionsOf(option: string, given: unknown = {}): Definitions {
+  if (typeof given !== 'object' || given === null || Symbol.iterator in given)
+    throw optionInvalid(option, given, 'an object with a definition for the name of each module');
+  return { ...given };
+}

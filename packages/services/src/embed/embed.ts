@@ -1,0 +1,89 @@
+/** `embed`: one cluster for each storage, however often and in however many bundles the app's module is evaluated. */
+import { checkOptions, timeoutMsOf } from '@quorate/consensus/internal';
+import type { DurableActorDefinition } from '../actors/handlers.ts';
+import { drainMsOf } from '../jobs/jobs.ts';
+import type { TaskDefinition } from '../jobs/task.ts';
+import {
+  type Embedded,
+  type EmbeddedApp,
+  type EmbedOptions,
+  type Settings,
+  settingsOf,
+} from './embed-options.ts';
+import { EmbeddedCluster } from './embedded-cluster.ts';
+
+interface Registry {
+  evaluations: number;
+  /** By {@link keyOf}. */
+  readonly clusters: Map<string, EmbeddedCluster>;
+}
+
+/** It is global, because a development server may evaluate this module more than once too. */
+const registryKey = Symbol.for('quorate.embed');
+
+/**
+ * Describes the cluster of an app that a bundler or a framework builds. It starts nothing, so a build may evaluate it.
+ *
+ * The threads load the actors and tasks from the output of `quorate build`. In development, `open` builds them and follows
+ * their edits.
+ *
+ * @throws `ERR_OPTION_INVALID` if an option is unknown. `open` checks those of the cluster.
+ *
+ * @example
+ * ```ts
+ * import { embed } from 'quorate/embed';
+ * import greet from '../actors/greet';
+ * import room from '../actors/room';
+ *
+ * export const quorate = embed({ actors: { room }, tasks: { greet }, storage: { directory: './data' } });
+ *
+ * const { actors, tasks, jobs } = await quorate.open();
+ * await actors.room.at('lobby').bump(1);
+ * await jobs.enqueue(tasks.greet, 'Ann');
+ * ```
+ */
+export function embed<
+  Actors extends Readonly<Record<string, DurableActorDefinition>> = Record<never, never>,
+  Tasks extends Readonly<Record<string, TaskDefinition>> = Record<never, never>,
+>(options: EmbedOptions<Actors, Tasks>): Embedded<Actors, Tasks> {
+  const settings = settingsOf(options);
+  const global = globalThis as { [registryKey]?: Registry };
+  global[registryKey] ??= { evaluations: 0, clusters: new Map() };
+  const { clusters } = global[registryKey];
+  const evaluation = ++global[registryKey].evaluations;
+  let key: string | undefined;
+
+  function cluster(): EmbeddedCluster {
+    key ??= keyOf(settings);
+    const known = clusters.get(key) ?? new EmbeddedCluster();
+    clusters.set(key, known);
+    return known;
+  }
+
+  return {
+    open: async () => (await cluster().open(settings, evaluation)) as EmbeddedApp<Actors, Tasks>,
+    async close(options = {}) {
+      timeoutMsOf(options as object, ['drainMs']);
+      const drainMs = drainMsOf(options);
+      let known: EmbeddedCluster;
+      try {
+        known = cluster();
+      } catch {
+        // No cluster has started with invalid options, and `open` reports them.
+        return;
+      }
+      await known.close(drainMs);
+    },
+  };
+}
+
+/** Tells which data the options lead to. @throws CodedError ERR_OPTION_INVALID */
+function keyOf({ cluster }: Settings): string {
+  const { storage, store } = checkOptions(cluster);
+  if (store === undefined) return storage === 'memory' ? storage : storage.directory;
+  return JSON.stringify(
+    'etcd' in store
+      ? [store.etcd.endpoints.toSorted(), store.etcd.prefix]
+      : [store.postgres.url, store.postgres.schema, store.postgres.prefix],
+  );
+}
