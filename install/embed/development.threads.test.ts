@@ -3,10 +3,9 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { isInCi } from '../../packages/core/test/ci-sample.ts';
 import type { App } from '../app.ts';
 import { commandLoop, greet, room, roomApp, type Server, startServer } from './room-app.ts';
-
-const isInCi = process.env['QUORATE_TEST_MODE'] === 'ci';
 
 /** @param more further options of `embed` */
 function startDevelopment(app: App, more: string): Server {

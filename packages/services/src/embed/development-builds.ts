@@ -1,11 +1,12 @@
 /** Builds the folder again whenever a file that the last build has read was edited. */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { systemClock } from '@quorate/core';
 import { build, type CheckedBuildOptions } from './build/build-modules.ts';
 import { modulesIn } from './build/source-folder.ts';
 import { BuiltModules } from './built-modules.ts';
 
-/** The times of files come from a coarser clock than `Date.now()`. */
+/** The times of files come from a coarser clock than that of the process. */
 const fileTimeLagMs = 50;
 /** They decide how imports are resolved. */
 const configurations = ['tsconfig.json', 'jsconfig.json', 'package.json'];
@@ -25,7 +26,7 @@ export class DevelopmentBuilds {
     const last = this.#last;
     if (last !== undefined && existsSync(last.modules.output) && last.stamp === stampOf(options, last.inputs))
       return last.modules;
-    const startedAtMs = Date.now();
+    const startedAtMs = systemClock.wallMs();
     const { output, manifest, inputs: sources, warnings } = await build(options, true);
     for (const warning of warnings) warn(warning);
     const inputs = [...sources, ...configurations.map((name) => resolve(name))];

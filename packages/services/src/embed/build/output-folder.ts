@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CodedError, messageOf, systemErrorName } from '@quorate/core';
+import { CodedError, messageOf, systemClock, systemErrorName } from '@quorate/core';
 
 export const outputName = '.quorate';
 
@@ -114,7 +114,7 @@ function reasonToKeep(output: string): string | undefined {
 function removeAbandoned(parent: string): void {
   for (const name of readdirSync(parent).filter((one) => stagingName.test(one))) {
     const stats = lstatSync(join(parent, name), { throwIfNoEntry: false });
-    if (stats !== undefined && Date.now() - stats.mtimeMs > abandonedAfterMs)
+    if (stats !== undefined && systemClock.wallMs() - stats.mtimeMs > abandonedAfterMs)
       rmSync(join(parent, name), { recursive: true, force: true });
   }
 }
