@@ -1,0 +1,91 @@
+/**
+ * A build of 0.6.0 has written the folder `jobs-0.6.0` with this, and with a URL the tables of `../rows/jobs-0.6.0.sql`.
+ * That is the output of `pg_dump --inserts --no-owner`, without comments and commands of psql. The clock is set back, so
+ * that the short delays have passed for every reader:
+ *
+ *     node --require ./yesterday.cjs write-awaited-jobs.mjs [URL]
+ *
+ * There are two parts, which on disk are the snapshot and the log. Each has suspects, and an actor that awaits jobs at
+ * every stage.
+ */
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Cluster } from '@quorate/consensus';
+import { DurableActors, Jobs, servicesGroupName } from '@quorate/services';
+import clerk from './clerk.mjs';
+import { writer } from './release-task.mjs';
+
+const [url] = process.argv.slice(2);
+const directory = join(import.meta.dirname, 'jobs-0.6.0');
+const place = url
+  ? { storage: { postgres: { url, actors: 'rows' } } }
+  : { nodes: 1, storage: { directory }, segmentBytes: 131_072 };
+const clerkModule = new URL('./clerk.mjs', import.meta.url);
+const task = new URL('./release-task.mjs', import.meta.url);
+const patient = { timeoutMs: 600_000 };
+const kind = { grant: 3, workApart: 65 };
+const hourMs = 3_600_000;
+writer.release = '0.6.0';
+
+async function until(condition) {
+  while (!(await condition())) await sleep(10);
+}
+
+async function write(part) {
+  const cluster = await Cluster.start({
+    ...place,
+    stateMachines: { [part]: clerkModule, snapshot: clerkModule },
+  });
+  const jobs = await Jobs.open(cluster, { ...patient, threads: false, work: [] });
+  const root = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName });
+  await until(async () => (await root.followVersion(7)) === 7);
+  /** Takes the jobs of a queue as a worker does that dies at once. */
+  const take = async (queues, ttlMs) =>
+    root.propose([kind.workApart, await root.propose([kind.grant, ttlMs]), [], 9, 9, queues, [], 99, true]);
+
+  // Each queue has two jobs, so that neither is ever alone under its lease.
+  await Promise.all(
+    [1, 2, 5, 6, 7, 11].map(async (losses) => {
+      const queue = `${part}-lost-${losses}`;
+      for (const id of [`${queue}-a`, `${queue}-b`])
+        await jobs.enqueue(task, 'return', { ...patient, id, queue });
+      for (let lost = 0; lost < losses; lost++) {
+        await take([queue], 200);
+        await root.query(['readyJobs', [queue]], { wait: true });
+      }
+    }),
+  );
+
+  const relaying = await DurableActors.open(cluster, part, clerk, { ...patient, jobs });
+  const delays = { delayed: hourMs, distant: 876_000 * hourMs, running: 0, completed: 0, cancelled: 0 };
+  for (const [stage, delayMs] of Object.entries(delays))
+    await relaying.at('ada', patient).order(stage, { queue: `${part}-${stage}`, delayMs });
+  const ids = (await relaying.pending('ada', patient)).jobs.map(({ id }) => id);
+  for (const id of ids) await until(() => jobs.get(id, patient));
+  // The relay records in a later write that the jobs have reached their queues.
+  await sleep(1_500);
+  await relaying.close();
+
+  // Without a relay, no outcome reaches the actor and no job leaves its outbox.
+  await jobs.cancel(ids[4], patient);
+  const working = await Jobs.open(cluster, { ...patient, threads: false, work: [`${part}-completed`] });
+  await jobs.wait(ids[3], patient);
+  await working.close();
+  const actors = await DurableActors.open(cluster, part, clerk, patient);
+  await actors.at('ada', patient).order('unsent', { queue: `${part}-unsent` });
+  await take([`${part}-running`, `${part}-lost-6`], 2_000);
+  for await (const { id, queue, state, attempts } of jobs.list()) console.log(id, queue, state, attempts);
+  return cluster;
+}
+
+const snapshots = () => (url ? [] : readdirSync(join(directory, 'a', 'snapshots')));
+await (await write('snapshot')).stop();
+const first = snapshots();
+const cluster = await write('log');
+// On a busy machine, a preload that sets the global symbol `quorate.countsCost` prevents this.
+assert.deepEqual(snapshots(), first, 'slow commands have caused another snapshot');
+// Stopping a cluster on disk would write another snapshot. The lock files that remain are not stored.
+if (url) await cluster.stop();
+process.exit();
