@@ -1,0 +1,246 @@
+/** What one commit does to the tables of actors. The rows have the columns of their tables, with bytes as strings. */
+import type { RowBatch } from '../../../src/store/format/actor-rows.ts';
+import type { RowContents } from '../../../src/store/format/row-contents.ts';
+import { claimMs } from '../../../src/store/rows/sql/dialect.ts';
+
+interface Owned {
+  readonly kind: number;
+  readonly id: string;
+}
+
+interface Message {
+  readonly kind: number;
+  readonly number: number;
+  readonly lane: string;
+  readonly made: number;
+  readonly body: string;
+  readonly sender: string | null;
+  readonly trace: string | null;
+  attempts: number;
+  retry: number | null;
+  error: string | null;
+}
+
+type Lane = Owned & { lane: string; due: number; claimer: string | null };
+
+export interface Tables {
+  kinds: { cluster: string; name: string; kind: number; is_opened: boolean; removed: null }[];
+  defaults: { kind: number; migrations: number; field: string; value: string | null; version: number }[];
+  states: (Owned &
+    Record<'version' | 'tag' | 'revision' | 'migrations', number> &
+    Record<'timers' | 'state', string>)[];
+  keys: (Owned & { key: string; answer: string; expires: number })[];
+  wakes: (Owned & { due: number; since: number; claimer: string | null })[];
+  collections: {
+    kind: number;
+    id: string | null;
+    name: string;
+    number: number;
+    size: number;
+    low: string;
+    high: string;
+  }[];
+  entries: { kind: number; collection: number; key: string; value: string }[];
+  messages: Message[];
+  lanes: Lane[];
+  jobs: (Owned &
+    Record<'number' | 'made' | 'stage', number> &
+    Record<'body' | 'reply' | 'trace', string | null>)[];
+  turns: (Owned & { writer: string })[];
+}
+
+export interface Commit {
+  readonly batch: RowBatch & RowContents;
+  readonly writer: string;
+  /** For how long it has been in flight. */
+  readonly delayMs: number;
+  /** The actors whose rows another commit has locked. */
+  readonly locked: readonly string[];
+}
+
+/** Whether a row has these values. */
+export function having<Row>(values: Partial<NoInfer<Row>>): (row: Row) => boolean {
+  return (row) => Object.entries(values).every(([name, value]) => row[name as keyof Row] === value);
+}
+
+function remove<Row>(table: Row[], values: Partial<NoInfer<Row>>): Row | undefined {
+  const at = table.findIndex(having(values));
+  return at < 0 ? undefined : table.splice(at, 1)[0];
+}
+
+function insert<Row>(table: Row[], row: NoInfer<Row>): Row {
+  table.push(row);
+  return row;
+}
+
+export class CommitModel {
+  readonly tables: Tables;
+  readonly sequences = { collections: 0, messages: 0, jobs: 0 };
+
+  constructor(kinds: Tables['kinds']) {
+    const collections = { collections: [], entries: [] };
+    const traffic = { messages: [], lanes: [], jobs: [] };
+    this.tables = {
+      kinds,
+      defaults: [],
+      states: [],
+      keys: [],
+      wakes: [],
+      turns: [],
+      ...collections,
+      ...traffic,
+    };
+  }
+
+  /** @returns the actors whose changes have not counted */
+  store(commit: Commit, version: number): string[] {
+    const { batch, writer, delayMs } = commit;
+    const { kind, nowMs } = batch;
+    const { keys, wakes, collections, jobs, turns } = this.tables;
+    const lost = batch.changes.filter((change) => this.#loses(commit, change)).map(({ id }) => id);
+    const counts = ({ id }: { readonly id: string }): boolean => !lost.includes(id);
+
+    // Names and defaults belong to no change, so they always count.
+    for (const { to } of batch.sent) this.#receiverOf(kind, to);
+    for (const given of batch.defaults) this.#recordDefault(kind, given);
+
+    for (const change of batch.changes.filter(counts)) this.#change(kind, change, version);
+    for (const key of batch.keys.filter(counts))
+      keys.push({ ...key, kind, expires: key.expires > 0 ? key.expires + delayMs : key.expires });
+    for (const { id, due } of batch.wakes.filter(counts)) {
+      remove(wakes, { kind, id });
+      if (due !== null) wakes.push({ kind, id, due, since: due, claimer: null });
+    }
+    for (const dropped of batch.dropped.filter(counts))
+      for (const collection of collections.filter(having({ kind, ...dropped }))) collection.id = null;
+    for (const written of batch.written.filter(counts)) this.#write(kind, written);
+    for (const job of batch.jobs.filter(counts))
+      jobs.push({
+        ...job,
+        kind,
+        number: ++this.sequences.jobs,
+        made: nowMs,
+        stage: 0,
+        trace: job.trace ?? null,
+      });
+    this.#send(batch, batch.sent.filter(counts));
+    this.#take(batch, batch.taken.filter(counts));
+
+    for (const id of batch.passed) remove(turns, { kind, id, writer });
+    for (const id of [...lost, ...batch.held])
+      if (!turns.some(having({ kind, id, writer }))) turns.push({ kind, id, writer });
+    return lost;
+  }
+
+  /** All tables. The sums of a lane follow from its messages. */
+  get rows(): Record<string, readonly object[]> {
+    const lanes = this.tables.lanes.map((lane) => {
+      const waiting = this.messagesIn(lane);
+      const [first, last] = [waiting.at(0), waiting.at(-1)];
+      const bytes = waiting.map(({ body }) => body).join('').length;
+      return {
+        ...lane,
+        first: first?.number,
+        last: last?.number,
+        retry: first?.retry ?? 0,
+        count: waiting.length,
+        bytes,
+      };
+    });
+    return { ...this.tables, lanes };
+  }
+
+  messagesIn({ kind, lane }: Pick<Lane, 'kind' | 'lane'>): Message[] {
+    return this.tables.messages.filter(having({ kind, lane }));
+  }
+
+  #loses({ batch, locked }: Commit, { id, base }: RowBatch['changes'][number]): boolean {
+    const { states, keys, messages } = this.tables;
+    const { kind } = batch;
+    return (
+      base !== (states.find(having({ kind, id }))?.version ?? 0) ||
+      locked.includes(id) ||
+      batch.keys.filter(having({ id })).some(({ key }) => keys.some(having({ kind, id, key }))) ||
+      batch.taken.filter(having({ id })).some(({ number }) => !messages.some(having({ kind, number })))
+    );
+  }
+
+  #receiverOf(sender: number, name: string): number {
+    const { kinds } = this.tables;
+    const cluster = kinds.find(having({ kind: sender }))?.cluster ?? '';
+    const unopened = { cluster, name, kind: kinds.length + 1, is_opened: false, removed: null };
+    return (kinds.find(having({ cluster, name })) ?? insert(kinds, unopened)).kind;
+  }
+
+  /** The first value of a field counts until it is withdrawn. */
+  #recordDefault(kind: number, [migrations, field, value]: RowBatch['defaults'][number]): void {
+    const row = this.tables.defaults.find(having({ kind, migrations, field }));
+    if (row === undefined) this.tables.defaults.push({ kind, migrations, field, value, version: 1 });
+    else if ((row.value === null) !== (value === null))
+      Object.assign(row, { value, version: row.version + 1 });
+  }
+
+  #change(kind: number, change: RowBatch['changes'][number], version: number): void {
+    const { id, tag, migrations } = change;
+    const before = remove(this.tables.states, { kind, id });
+    if (change.isRemoved) return;
+    const looksSame =
+      change.state === undefined && !change.changesCollections && migrations === before?.migrations;
+    const revision = looksSame ? before.revision : version;
+    const [timers, state] = [change.timers ?? before?.timers ?? '', change.state ?? before?.state ?? ''];
+    this.tables.states.push({ kind, id, version, tag, revision, migrations, timers, state });
+  }
+
+  #write(kind: number, { id, name, entries: written }: RowContents['written'][number]): void {
+    const { collections, entries } = this.tables;
+    const before = remove(collections, { kind, id, name });
+    const collection = before?.number ?? ++this.sequences.collections;
+    let hasDeleted = false;
+    for (const [key, value] of written) {
+      const old = remove(entries, { kind, collection, key });
+      if (value !== null) entries.push({ kind, collection, key, value });
+      else if (old !== undefined) hasDeleted = true;
+    }
+    const keys = entries.filter(having({ kind, collection })).map(({ key }) => key);
+    if (keys.length === 0) return;
+    // Only a deletion narrows the bounds.
+    const spanned = hasDeleted
+      ? keys
+      : [...written.map(([key]) => key), ...(before ? [before.low, before.high] : [])];
+    const [low = '', high = ''] = [spanned.sort().at(0), spanned.at(-1)];
+    collections.push({ kind, id, name, number: collection, size: keys.length, low, high });
+  }
+
+  #send({ kind: from, nowMs }: Commit['batch'], sent: RowContents['sent']): void {
+    const { messages, lanes } = this.tables;
+    for (const { to, toId, lane, body, sender = null, trace = null, isClaimed } of sent) {
+      const [kind, number] = [this.#receiverOf(from, to), ++this.sequences.messages];
+      messages.push({
+        kind,
+        number,
+        lane,
+        made: nowMs,
+        body,
+        sender,
+        trace,
+        attempts: 0,
+        retry: null,
+        error: null,
+      });
+      if (!lanes.some(having({ kind, lane })))
+        lanes.push({ kind, lane, id: toId, due: isClaimed ? nowMs + claimMs : nowMs, claimer: null });
+    }
+  }
+
+  #take({ kind, nowMs }: Commit['batch'], taken: RowContents['taken']): void {
+    const { messages, lanes } = this.tables;
+    for (const { number, error, retry } of taken) {
+      const [message] = messages.filter(having({ kind, number })) as [Message];
+      if (error === undefined) remove(messages, message);
+      else Object.assign(message, { attempts: message.attempts + 1, error, retry });
+      const lane = remove(lanes, { kind, lane: message.lane }) as Lane;
+      const [first] = this.messagesIn(lane);
+      if (first !== undefined) lanes.push({ ...lane, due: first.retry ?? nowMs + claimMs, claimer: null });
+    }
+  }
+}
