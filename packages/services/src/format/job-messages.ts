@@ -54,7 +54,7 @@ export type Assignment = readonly [
   attemptTimeoutMs?: number,
   /** From version 4 on, if the job has an id. */
   jobId?: string | null,
-  /** How often the lease of its worker has expired. Only `workApart` adds these two, and omits them if both are empty. */
+  /** How often the lease of its worker has expired. Commands from version 7 on add these two, unless both are empty. */
   losses?: number,
   trace?: string | null,
 ];
@@ -81,6 +81,9 @@ export function withHistory(plain: Assignment, losses: number, trace: string | u
 /** The task that has the next turn, if it has lost several workers. `state/lost-workers.ts` has the terms. */
 export type Suspect = readonly [losses: number, hasRival: boolean];
 
+/** How a rival runs: no other rival starts during its `watch`, and in a `trial` it is also alone on its worker. */
+export type Watch = 'watch' | 'trial';
+
 export interface Taken {
   readonly assignments: readonly Assignment[];
   readonly hasMore: boolean;
@@ -90,6 +93,10 @@ export interface Taken {
   readonly lastQueue?: string;
   /** Only from `workApart`. */
   readonly suspect?: Suspect;
+  /** Only from `workBeside`. It is taken in addition to the `assignments`. */
+  readonly rival?: readonly [assignment: Assignment, watch: Watch];
+  /** Only from `workBeside`: a suspect that still waits, or else a rival. */
+  readonly waiting?: readonly [module: string, jobId: string | null, losses: number];
 }
 
 /** For the caller. The positions of a job grow, with gaps where progress was replaced. */

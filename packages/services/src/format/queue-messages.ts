@@ -1,5 +1,5 @@
 /** The commands and queries of job queues. These are stored formats, as those of `message.ts` are. */
-import type { Failure, Report } from './job-messages.ts';
+import type { Failure, Report, Watch } from './job-messages.ts';
 import type { StoredValue } from './value.ts';
 
 export const queueCommandKind = {
@@ -19,6 +19,7 @@ export const queueCommandKind = {
   enqueueLocal: 63,
   replaceModule: 64,
   workApart: 65,
+  workBeside: 66,
 } as const;
 
 type Kind = typeof queueCommandKind;
@@ -170,8 +171,8 @@ export type QueueCommand =
       modules: readonly string[],
     ]
   /**
-   * As `workExcept`, for a worker that keeps suspects apart. It stops at the first task with more than `lossesMax`
-   * losses, and at one that has a rival unless `ignoresRivals` is set. See `state/lost-workers.ts`.
+   * As `workExcept`, but it stops at the first task with more than `lossesMax` losses. Unless `ignoresRivals` is set, it
+   * also stops at one with six or more while another such task runs.
    */
   | readonly [
       Kind['workApart'],
@@ -183,6 +184,21 @@ export type QueueCommand =
       modules: readonly string[],
       lossesMax: number,
       ignoresRivals: boolean,
+    ]
+  /**
+   * As `workExcept`, but it takes at most `suspects` suspects, and one rival if none is being watched. It passes the others.
+   * `kept` is what the worker still keeps up for the rival that it took last. See `state/lost-workers.ts`.
+   */
+  | readonly [
+      Kind['workBeside'],
+      lease: number,
+      reports: readonly Report[],
+      count: number,
+      idle: number,
+      queues: readonly string[] | null,
+      modules: readonly string[],
+      suspects: number,
+      kept: Watch | null,
     ]
   | readonly [Kind['changeJob'], id: string, change: JobChange]
   /** One step through the jobs of a queue and state. Null stands for all jobs that exist now. */
@@ -206,6 +222,8 @@ export type QueueQuery =
   | readonly ['hasJobsExcept', queues: readonly string[] | null, modules: readonly string[]]
   /** The `Suspect` that `workApart` would meet first, or null. */
   | readonly ['nextSuspect', queues: readonly string[] | null, modules: readonly string[]]
+  /** Whether tasks wait, and `workBeside` would pass them all. */
+  | readonly ['isHeldBack', queues: readonly string[] | null, modules: readonly string[], suspects: number]
   /** Answered with a list of `UnservedQueue`. */
   | readonly ['unservedQueues']
   /** Answers with one of these modules that has waiting jobs. Otherwise it waits until a worker cannot load one. */
@@ -226,6 +244,8 @@ export interface JobView {
   readonly module: string;
   readonly state: JobState;
   readonly attempts: number;
+  /** Absent if there were none, and from a replica up to 0.6.0. */
+  readonly losses?: number;
   readonly progress: readonly [] | readonly [value: StoredValue];
   readonly result: StoredValue;
   /** Of the latest attempt that failed, unless the job has completed. */

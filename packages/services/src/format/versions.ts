@@ -64,6 +64,7 @@ export const callVersions: CallVersions = {
   [commandKind.enqueueLocal]: 6,
   [commandKind.replaceModule]: 6,
   [commandKind.workApart]: 7,
+  [commandKind.workBeside]: 8,
   get: 1,
   getAll: 1,
   list: 1,
@@ -106,6 +107,7 @@ export const callVersions: CallVersions = {
   waitingModule: 6,
   nextSuspect: 7,
   unservedQueues: 7,
+  isHeldBack: 8,
 };
 
 /** Every release has this version. */

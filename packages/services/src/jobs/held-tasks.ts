@@ -122,11 +122,6 @@ export class HeldTasks {
     return [...[...this.#running].flatMap(({ tasks }) => tasks), ...this.#waiting];
   }
 
-  /** At least the number of the tasks that have ended, and have not been reported. */
-  get unreported(): number {
-    return this.#backingOff.size + this.#reports.length;
-  }
-
   get jobs(): number[] {
     return [...new Set(this.unfinished.map(({ assignment }) => assignment[assignmentAt.job]))];
   }

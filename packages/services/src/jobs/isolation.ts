@@ -1,84 +1,139 @@
 /**
- * How many tasks a worker may take while it holds a suspect, or one has the next turn. `state/lost-workers.ts` has the terms.
- *
- * A task stops counting once it has outlasted a *trial*. Otherwise one that runs for hours, or waits for another job, would
- * stop its worker. The trial doubles with each loss, so a task that takes long to end its worker is alone in the end too.
+ * A worker's part in the rule for suspects: how many it may take, and how long it watches a rival. `state/lost-workers.ts`
+ * has the terms. Only a trial keeps it from taking other tasks.
  */
 import type { Clock } from '@quorate/core';
-import { type Assignment, assignmentAt, type Suspect } from '../format/job-messages.ts';
+import type { RareWarnings } from '@quorate/core/internal';
+import { type Assignment, assignmentAt, type Taken, type Watch } from '../format/job-messages.ts';
 import { lossesOf } from '../state/lost-workers.ts';
 import type { HeldTasks } from './held-tasks.ts';
 
-const firstTrialMs = 10_000;
+/** While suspects wait, the number that a worker may hold doubles so often, starting from one. */
+const doublesEveryMs = 1_000;
+/** More than any worker holds. */
+const suspectsMax = 2 ** 14;
+/** It doubles with each further loss, so a task that takes long to end its worker is found in the end too. */
+const firstWatchMs = 10_000;
 
-/** See the command `workApart`. */
-export interface Allowance {
-  readonly count: number;
-  readonly lossesMax: number;
-  readonly ignoresRivals: boolean;
+/** Each stage lasts at most one period. In the stage `room`, the task waits for the worker's other tasks to finish. */
+interface Rival {
+  readonly assignment: Assignment;
+  readonly stage: 'room' | Watch;
+  readonly untilMs: number;
 }
-
-const unlimited: Allowance = {
-  count: Number.POSITIVE_INFINITY,
-  lossesMax: lossesOf.suspect - 1,
-  ignoresRivals: false,
-};
 
 export class Isolation {
   readonly #clock: Clock;
   readonly #tasks: HeldTasks;
-  readonly #concurrency: number;
-  /** Spares a worker without suspects the look at all its tasks. */
-  #mayHoldSuspects = false;
-  #nextLosses = 0;
-  /** Since when the next task has been waiting for a rival. */
-  #rivalSinceMs: number | undefined;
+  readonly #warnings: RareWarnings;
+  #suspectsWaitSinceMs: number | undefined;
+  #rival: Rival | undefined;
+  /** What the state machine believes `kept` to be. */
+  #known: Watch | null = null;
 
-  constructor(clock: Clock, tasks: HeldTasks, concurrency: number) {
+  constructor(clock: Clock, tasks: HeldTasks, warnings: RareWarnings) {
     this.#clock = clock;
     this.#tasks = tasks;
-    this.#concurrency = concurrency;
+    this.#warnings = warnings;
   }
 
-  get isSuspectNext(): boolean {
-    return this.#nextLosses > 0;
+  /** See the command `workBeside`. */
+  get kept(): Watch | null {
+    return this.#rival?.stage === 'room' ? 'trial' : (this.#rival?.stage ?? null);
   }
 
-  noteTaken(assignments: readonly Assignment[]): void {
-    this.#mayHoldSuspects ||= assignments.some((one) => lossesIn(one) >= lossesOf.suspect);
-    if (assignments.length > 0) this.#rivalSinceMs = undefined;
+  get hasNews(): boolean {
+    return this.kept !== this.#known;
   }
 
-  noteNext(suspect: Suspect | null): void {
-    this.#nextLosses = suspect?.[0] ?? 0;
-    this.#rivalSinceMs = suspect?.[1] ? (this.#rivalSinceMs ?? this.#clock.nowMs()) : undefined;
+  /** How many more suspects the worker may take. */
+  get suspects(): number {
+    if (this.#suspectsWaitSinceMs === undefined) return 1;
+    const limit = 2 ** Math.floor((this.#clock.nowMs() - this.#suspectsWaitSinceMs) / doublesEveryMs);
+    if (limit >= suspectsMax) return suspectsMax;
+    const held = this.#tasks.unfinished.filter(({ assignment }) => lossesIn(assignment) >= lossesOf.suspect);
+    return Math.max(0, limit - held.length);
   }
 
-  /** @param committing the completed tasks whose transactions have not ended, and which the lease therefore still holds */
-  allowance(committing: number): Allowance {
-    if (!this.#mayHoldSuspects && !this.isSuspectNext) return unlimited;
-    const nowMs = this.#clock.nowMs();
-    const isOnTrial = (sinceMs: number, losses: number): boolean =>
-      nowMs - sinceMs < firstTrialMs * 2 ** (losses - lossesOf.suspect);
-    const { unfinished, unreported } = this.#tasks;
-    let heldLosses = 0;
-    for (const { assignment, sinceMs } of unfinished)
-      if (isOnTrial(sinceMs, lossesIn(assignment))) heldLosses = Math.max(heldLosses, lossesIn(assignment));
-    this.#mayHoldSuspects = heldLosses >= lossesOf.suspect;
-    const lossesMax = Math.max(heldLosses, this.#nextLosses);
-    if (lossesMax < lossesOf.suspect) return unlimited;
-    const rivalSinceMs = this.#rivalSinceMs;
-    if (rivalSinceMs !== undefined && isOnTrial(rivalSinceMs, lossesMax)) return { ...unlimited, count: 0 };
-    const held = unfinished.filter(({ sinceMs }) => isOnTrial(sinceMs, lossesMax)).length;
-    const count = Math.max(0, this.#groupSizeAt(lossesMax) - held - unreported - committing);
-    return { count, lossesMax, ignoresRivals: rivalSinceMs !== undefined };
+  /** That of a task which is taken, and waits for its trial. */
+  get jobs(): number[] {
+    return this.#rival?.stage === 'room' ? [this.#rival.assignment[assignmentAt.job]] : [];
   }
 
-  #groupSizeAt(losses: number): number {
-    return losses >= lossesOf.rival ? 1 : Math.max(1, Math.floor(this.#concurrency / 4 ** (losses - 1)));
+  /** Starts the tasks of an answer. @param kept as the command has said it */
+  add({ assignments, hasMore, rival, waiting }: Taken, kept: Watch | null): void {
+    this.#known = rival?.[1] ?? kept;
+    if (rival?.[1] === 'watch') this.#enter('watch', rival[0]);
+    else if (rival !== undefined) this.#announceTrial(rival[0]);
+    this.#tasks.add(assignments);
+    const isSuspectWaiting = waiting !== undefined && waiting[2] < lossesOf.rival;
+    this.#suspectsWaitSinceMs = isSuspectWaiting
+      ? (this.#suspectsWaitSinceMs ?? this.#clock.nowMs())
+      : undefined;
+    if (waiting === undefined || hasMore || this.#tasks.idle === 0) return;
+    this.#warnings.warn(
+      isSuspectWaiting ? 'suspects' : 'rivals',
+      `this worker holds back ${describe(...waiting)}. Jobs that may have ended their workers start ` +
+        `${isSuspectWaiting ? 'gradually' : 'one at a time'}, and other jobs pass them`,
+    );
+  }
+
+  /**
+   * Starts the task that waits for its trial. If the other tasks outlast the wait, it runs beside them, and cannot fail.
+   * @param isAlone whether the lease holds no other attempt
+   */
+  startWhenDue(isAlone: boolean): void {
+    const rival = this.#rival;
+    if (rival?.stage !== 'room') return;
+    if (isAlone) this.#enter('trial', rival.assignment);
+    else if (this.#tasks.isDraining || this.#clock.nowMs() >= rival.untilMs)
+      this.#enter('watch', rival.assignment);
+  }
+
+  /** Ends a watch or trial whose time is over, or whose task has ended. */
+  review(): void {
+    const rival = this.#rival;
+    if (rival === undefined || rival.stage === 'room') return;
+    const isHeld = this.#tasks.unfinished.some(({ assignment }) => assignment === rival.assignment);
+    if (!isHeld || this.#clock.nowMs() >= rival.untilMs) this.#rival = undefined;
+  }
+
+  /** Hands back the task that waits for its trial, if it is of one of these jobs. */
+  drop(jobs: readonly number[]): void {
+    if (this.#rival?.stage !== 'room') return;
+    const [job, index, attempt] = this.#rival.assignment;
+    if (!jobs.includes(job)) return;
+    this.#tasks.addReport([job, index, attempt, ['release']]);
+    this.#rival = undefined;
+  }
+
+  #announceTrial(assignment: Assignment): void {
+    const { [assignmentAt.module]: module, [assignmentAt.jobId]: jobId = null } = assignment;
+    const losses = lossesIn(assignment);
+    this.#enter('room', assignment);
+    this.#warnings.warn(
+      `trial ${losses}`,
+      `this worker holds back all other jobs to try ${describe(module, jobId, losses)}. It waits up to ` +
+        `${periodMsOf(assignment) / 1_000} s for its other tasks, and runs this one alone for at most as long. ` +
+        'If the worker is lost meanwhile, the job fails',
+    );
+  }
+
+  #enter(stage: Rival['stage'], assignment: Assignment): void {
+    this.#rival = { assignment, stage, untilMs: this.#clock.nowMs() + periodMsOf(assignment) };
+    if (stage !== 'room') this.#tasks.add([assignment]);
   }
 }
 
 function lossesIn(assignment: Assignment): number {
   return assignment[assignmentAt.losses] ?? 0;
+}
+
+function periodMsOf(rival: Assignment): number {
+  return firstWatchMs * 2 ** (lossesIn(rival) - lossesOf.rival);
+}
+
+function describe(module: string, jobId: string | null, losses: number): string {
+  const name = jobId === null ? `a task of ${module}` : `the job ${JSON.stringify(jobId)} (${module})`;
+  return `${name}, whose worker was lost ${losses} times`;
 }

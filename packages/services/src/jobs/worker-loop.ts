@@ -8,7 +8,7 @@ import { keepPlanning } from './queue/cron.ts';
 import { Wakeup } from './wakeup.ts';
 import { readyQueryOf, Worker, type WorkerParts } from './worker.ts';
 
-export type WorkerLoopParts = Omit<WorkerParts, 'root' | 'stopped' | 'failures'>;
+export type WorkerLoopParts = Omit<WorkerParts, 'root' | 'stopped' | 'failures' | 'holds'>;
 
 const retryAfterMs = 250;
 /** An occasional job finds its module loaded and its connections open, because the last thread stays for so long. */
@@ -68,6 +68,7 @@ export class WorkerLoop {
     using call = this.#life;
     const { cluster, queues, warn } = this.#parts;
     const failures = new RareWarnings(cluster.clock, warn);
+    const holds = new RareWarnings(cluster.clock, warn);
     let planning: Promise<void> | undefined;
     const retrying = {
       clock: cluster.clock,
@@ -88,7 +89,7 @@ export class WorkerLoop {
       await root.waitFor(readyQueryOf(queues), call);
       while (this.#isDrained && !call.signal.aborted) await this.#changed.changed();
       call.throwIfAborted();
-      await this.#work(new Worker({ ...this.#parts, root, failures, stopped: call.signal }));
+      await this.#work(new Worker({ ...this.#parts, root, failures, holds, stopped: call.signal }));
     });
     await this.#endThreads();
   }

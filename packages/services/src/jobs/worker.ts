@@ -14,7 +14,6 @@ import {
   assignmentAt,
   type Failure,
   type Report,
-  type Suspect,
   type Taken,
 } from '../format/job-messages.ts';
 import { type Command, commandKind, type Query } from '../format/message.ts';
@@ -22,7 +21,7 @@ import { turnsAfter } from '../format/queue-messages.ts';
 import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { failureText } from './failure.ts';
 import { HeldTasks } from './held-tasks.ts';
-import { type Allowance, Isolation } from './isolation.ts';
+import { Isolation } from './isolation.ts';
 import { SkippedModules } from './queue/skipped-modules.ts';
 import { ShardedPuts } from './sharded-puts.ts';
 import { graceMs, type TaskRunner } from './task-runner.ts';
@@ -52,6 +51,8 @@ export interface WorkerParts {
   readonly warn: (line: string, error?: string) => void;
   /** For the failures of tasks. Its limit outlasts the worker. */
   readonly failures: RareWarnings;
+  /** Likewise for the jobs that it holds back. */
+  readonly holds: RareWarnings;
 }
 
 /** The query that waits until there is a task. Workers of all queues use the one that every version has. */
@@ -72,7 +73,8 @@ export class Worker {
   /** In the order of their next turns. */
   #queues: WorkerParts['queues'];
   readonly #puts: ShardedPuts;
-  /** Whether the version in force has `workApart`. */
+  /** Whether the version in force has the commands of these names. */
+  #worksBeside = false;
   #worksApart = false;
   #versionDueAtMs = 0;
   /** Without `workApart`, it uses the command of the first version until it learns that there are enqueued jobs. */
@@ -81,14 +83,15 @@ export class Worker {
   #needsIdleThread = false;
   #mayFindTasks = true;
   #isReportDue = false;
-  #isLookDue = false;
+  /** The only tasks that wait are suspects which it may not take yet. */
+  #isHeldBack = false;
   #hasWarnedOfMemory = false;
   #idleMsMax = idleMsMax;
   #busyAtMs: number;
   /** The latest gap between two reviews that could have cost the lease. */
   #stall = { durationMs: 0, untilMs: 0 };
 
-  constructor({ cluster, root, runner, settings, queues, stopped, warn, failures }: WorkerParts) {
+  constructor({ cluster, root, runner, settings, queues, stopped, warn, failures, holds }: WorkerParts) {
     this.#root = root;
     this.#warn = warn;
     this.#failures = failures;
@@ -102,7 +105,7 @@ export class Worker {
       () => this.#wakeup.wake(),
       (assignment, failure) => this.#noteFailure(assignment, failure),
     );
-    this.#isolation = new Isolation(root.clock, this.#tasks, settings.concurrency);
+    this.#isolation = new Isolation(root.clock, this.#tasks, holds);
     this.#queues = queues;
     this.#knowsQueues = queues !== null;
     this.#puts = new ShardedPuts(cluster, root, this.#call);
@@ -156,7 +159,7 @@ export class Worker {
     else if (typeof jobId === 'string')
       this.#failures.warn(
         module,
-        `the task ${module} has failed in an attempt of the job ${JSON.stringify(jobId)}: ${failureText(failure)}`,
+        `an attempt of the job ${JSON.stringify(jobId)} (${module}) ended with an error: ${failureText(failure)}`,
       );
   }
 
@@ -164,25 +167,20 @@ export class Worker {
     const [call, tasks, { clock }] = [this.#call, this.#tasks, this.#root];
     for (;;) {
       call.throwIfAborted();
-      const isEmpty = tasks.isEmpty && this.#puts.count === 0;
-      // A new worker would try the skipped modules immediately, and would restart the wait for a rival.
-      if (!isEmpty || this.#skipped.current.length > 0 || this.#isolation.isSuspectNext)
+      this.#isolation.startWhenDue(this.#isEmpty);
+      // A new worker would try the skipped modules immediately, and would ask for the suspects again and again.
+      if (!this.#isEmpty || this.#skipped.current.length > 0 || this.#isHeldBack)
         this.#busyAtMs = clock.nowMs();
-      const wants = this.#mayFindTasks && this.#wanted > 0 && (!this.#needsIdleThread || tasks.idle > 0);
-      const takes = wants && this.#isolation.allowance(this.#puts.count).count > 0;
-      if ((tasks.isRunningLow && (takes || tasks.hasReports)) || (this.#isReportDue && tasks.hasReports))
-        await this.#exchange(lease);
-      else if (isEmpty && clock.nowMs() - this.#busyAtMs >= this.#idleMsMax) return;
-      else if (wants && this.#isolation.isSuspectNext && this.#isLookDue) await this.#lookAtSuspect();
+      const takes = this.#mayFindTasks && this.#wanted > 0 && (!this.#needsIdleThread || tasks.idle > 0);
+      const isDue = (this.#isReportDue && tasks.hasReports) || this.#isolation.hasNews;
+      if (isDue || (tasks.isRunningLow && (takes || tasks.hasReports))) await this.#exchange(lease);
+      else if (this.#isEmpty && clock.nowMs() - this.#busyAtMs >= this.#idleMsMax) return;
       else await this.#wakeup.changed();
     }
   }
 
-  /** Another worker may have taken the suspect for which this one makes room. A query tells that without a log entry. */
-  async #lookAtSuspect(): Promise<void> {
-    this.#isLookDue = false;
-    const query: Query = ['nextSuspect', this.#queues, this.#skipped.current];
-    this.#isolation.noteNext(await this.#ask<Suspect | null>(query));
+  get #isEmpty(): boolean {
+    return this.#tasks.isEmpty && this.#puts.count === 0;
   }
 
   /** A session reads a state that has its own takes. */
@@ -193,12 +191,13 @@ export class Worker {
   }
 
   get #wanted(): number {
-    return this.#puts.count < transactionsMax ? this.#tasks.wanted : 0;
+    return this.#puts.count < transactionsMax && this.#isolation.kept !== 'trial' ? this.#tasks.wanted : 0;
   }
 
   async #exchange(lease: number): Promise<void> {
-    if (!this.#worksApart && this.#root.clock.nowMs() >= this.#versionDueAtMs) {
-      this.#worksApart = await this.#root.supports(['nextSuspect', null, []], this.#call);
+    if (!this.#worksBeside && this.#root.clock.nowMs() >= this.#versionDueAtMs) {
+      this.#worksBeside = await this.#root.supports(['isHeldBack', null, [], 0], this.#call);
+      this.#worksApart = this.#worksBeside || (await this.#root.supports(['unservedQueues'], this.#call));
       this.#versionDueAtMs = this.#root.clock.nowMs() + versionEveryMs;
     }
     this.#isReportDue = false;
@@ -208,23 +207,24 @@ export class Worker {
     const skipped = this.#skipped.current;
     const skips =
       skipped.length > 0 && (await this.#root.supports(['hasJobsExcept', null, skipped], this.#call));
-    const allowance = this.#isolation.allowance(this.#puts.count + withPuts.size);
-    const count = Math.min(this.#wanted, allowance.count);
-    const command = this.#commandOf(lease, reports, { ...allowance, count }, skips ? skipped : undefined);
-    const { assignments, hasMore, hasJobs, lastQueue, suspect = null } = await this.#propose(command);
+    this.#isolation.review();
+    const [count, { kept }] = [this.#wanted, this.#isolation];
+    const taken = await this.#propose(this.#commandOf(lease, reports, count, skips ? skipped : undefined));
+    const { assignments, hasMore, hasJobs, lastQueue, rival, waiting } = taken;
     // After the other reports, because the last progress of a task comes before its result.
     for (const report of withPuts) void this.#commit(report);
-    this.#needsIdleThread = this.#knowsQueues && hasMore && count > 0 && assignments.length === 0;
+    const isEmptyHanded = assignments.length === 0 && rival === undefined;
+    this.#needsIdleThread = this.#knowsQueues && hasMore && count > 0 && isEmptyHanded;
     this.#knowsQueues ||= hasJobs === true;
     if (this.#queues !== null && lastQueue !== undefined) this.#queues = turnsAfter(this.#queues, lastQueue);
-    this.#isolation.noteTaken(assignments);
-    this.#isolation.noteNext(suspect);
-    this.#tasks.add(assignments);
+    this.#isolation.add(taken, kept);
     if (hasMore || !this.#mayFindTasks) return;
     this.#mayFindTasks = false;
-    (skips ? this.#pollWhileSkipping() : this.#root.waitFor(readyQueryOf(this.#queues), this.#call)).then(
+    this.#isHeldBack = waiting !== undefined;
+    this.#untilTasks(skips).then(
       () => {
         this.#mayFindTasks = true;
+        this.#isHeldBack = false;
         this.#wakeup.wake();
       },
       (error: unknown) => this.#call.abort(error),
@@ -249,24 +249,38 @@ export class Worker {
   #commandOf(
     lease: number,
     reports: readonly Report[],
-    { count, lossesMax, ignoresRivals }: Allowance,
+    count: number,
     skipped: readonly string[] | undefined,
   ): Command {
     const fields = [lease, reports, count, this.#tasks.idle, this.#queues] as const;
-    if (this.#worksApart) return [commandKind.workApart, ...fields, skipped ?? [], lossesMax, ignoresRivals];
+    if (this.#worksBeside)
+      return [
+        commandKind.workBeside,
+        ...fields,
+        skipped ?? [],
+        this.#isolation.suspects,
+        this.#isolation.kept,
+      ];
+    // Version 7 cannot pass a suspect, so none is held back. Its command still keeps neighbors from taking the blame.
+    if (this.#worksApart)
+      return [commandKind.workApart, ...fields, skipped ?? [], Number.MAX_SAFE_INTEGER, true];
     if (!this.#knowsQueues) return [commandKind.work, lease, reports, count];
     return skipped === undefined
       ? [commandKind.workOn, ...fields]
       : [commandKind.workExcept, ...fields, skipped];
   }
 
-  /** Resolves when there may be a task. The waiting query would return immediately because of the skipped jobs. */
-  async #pollWhileSkipping(): Promise<void> {
+  /** Resolves when there may be a task. It polls if the waiting query would return for jobs that this worker passes. */
+  async #untilTasks(skips: boolean): Promise<void> {
     const [call, root] = [this.#call, this.#root];
-    for (let skipped = this.#skipped.current; skipped.length > 0; skipped = this.#skipped.current) {
-      if (await this.#ask<boolean>(['hasJobsExcept', this.#queues, skipped])) return;
-      await call.step(() => pause(root.clock, reviewEveryMs, call.signal));
-    }
+    if (!skips && !this.#isHeldBack) return void (await root.waitFor(readyQueryOf(this.#queues), call));
+    while (await this.#passesAll()) await call.step(() => pause(root.clock, reviewEveryMs, call.signal));
+  }
+
+  async #passesAll(): Promise<boolean> {
+    const skipped = this.#skipped.current;
+    if (this.#isHeldBack) return this.#ask(['isHeldBack', this.#queues, skipped, this.#isolation.suspects]);
+    return skipped.length > 0 && !(await this.#ask<boolean>(['hasJobsExcept', this.#queues, skipped]));
   }
 
   async #commit(report: Report): Promise<void> {
@@ -282,8 +296,8 @@ export class Worker {
       await pause(clock, reviewEveryMs, signal);
       const untilMs = clock.nowMs();
       if (untilMs - sinceMs > this.#ttlMs / 2) this.#stall = { durationMs: untilMs - sinceMs, untilMs };
-      this.#isLookDue = true;
       this.#tasks.review();
+      this.#isolation.review();
       this.#isReportDue = this.#tasks.hasReports;
       this.#wakeup.wake();
     }
@@ -292,9 +306,12 @@ export class Worker {
   async #dropCancelledOften(): Promise<never> {
     for (let pauseMs = reviewEveryMs; ; ) {
       await this.#call.step(() => pause(this.#root.clock, pauseMs, this.#call.signal));
-      const { jobs } = this.#tasks;
+      const jobs = [...this.#tasks.jobs, ...this.#isolation.jobs];
       pauseMs = Math.max(reviewEveryMs, jobs.length / checkedJobsPerMs);
-      if (jobs.length > 0) this.#tasks.drop(await this.#ask<number[]>(['endedJobs', jobs]));
+      if (jobs.length === 0) continue;
+      const ended = await this.#ask<number[]>(['endedJobs', jobs]);
+      this.#isolation.drop(ended);
+      this.#tasks.drop(ended);
     }
   }
 }

@@ -4,7 +4,7 @@
  * A task leaves the table in the command that writes its puts and its result. So whatever is reported of it later, or by an
  * attempt that is not the current one, finds nothing to change.
  */
-import { NotYet } from '@quorate/consensus';
+import { NotYet, SortedMap } from '@quorate/consensus';
 import { wallSkewMsMax } from '@quorate/consensus/internal';
 import { invariant } from '@quorate/core';
 import { chained } from '../collections/lazy-rows.ts';
@@ -28,7 +28,19 @@ import { ownCopyOf, type StoredValue, sizeOf } from '../format/value.ts';
 import { firstBatch, stepsMax } from './batch.ts';
 import { Deadlines } from './deadlines.ts';
 import { Job, type JobRecord, type JobRow, type Task } from './job.ts';
-import { failureAfter, type WorkerEnd } from './lost-workers.ts';
+import {
+  type Admission,
+  failureAfter,
+  lossesOf,
+  type RunningTask,
+  type TaskKey,
+  type Tier,
+  tierMaxOf,
+  tierOf,
+  tiers,
+  type WaitingTask,
+  type WorkerEnd,
+} from './lost-workers.ts';
 import type { MachineContext } from './machine-context.ts';
 
 export type JobTableRow =
@@ -40,8 +52,6 @@ export type JobTableRow =
   | readonly ['trace', job: number, trace: string]
   | readonly ['turn', job: number]
   | readonly ['suspended', job: number];
-
-export type RunningTask = Readonly<Pick<Task, 'worker' | 'losses'>>;
 
 export type TimeoutRow = readonly [job: number, attemptTimeoutMs: number];
 
@@ -63,6 +73,8 @@ export class JobTable {
   readonly #byWorker = new Map<number, Set<Task>>();
   /** The jobs with queued tasks. They take turns, so that a long job does not hold up a short one. */
   readonly #turns = new SavedMap<number, Job>();
+  /** The jobs in which a suspect or a rival is queued. */
+  readonly #withSuspects = new SortedMap<number, Job>();
   /** The jobs that get no turn until their caller has shown that it is alive. */
   readonly #suspended = new SavedMap<number, Job>();
   /** The results, by `endsAtMs` or by `expiresAtMs`. */
@@ -134,7 +146,7 @@ export class JobTable {
 
   resume(number: number): void {
     const job = this.#jobs.get(number);
-    if (job !== undefined && this.#suspended.delete(number) && job.queued.size > 0) this.#giveTurn(job);
+    if (job !== undefined && this.#suspended.delete(number) && !job.queued.isEmpty) this.#giveTurn(job);
   }
 
   eventsAfter(number: number, after: number): JobNews | Refusal | NotYet {
@@ -147,20 +159,41 @@ export class JobTable {
 
   // --- workers ----------------------------------------------------------------------------------
 
-  /** @param lossesMax only from `workApart` */
-  take(worker: number, count: number, lossesMax?: number): Taken {
-    const assignments = firstBatch(this.#inTurns(count, lossesMax), ({ input }) => sizeOf(input)).map(
+  take(worker: number, count: number, admission: Admission = {}): Taken {
+    const hasHistory = (admission.lossesMax ?? admission.suspects) !== undefined;
+    const assignments = firstBatch(this.#inTurns(count, admission), ({ input }) => sizeOf(input)).map(
       (task) => {
         const plain = this.#assign(task, worker);
-        return lossesMax === undefined ? plain : withHistory(plain, task.losses, this.#jobOf(task).trace);
+        return hasHistory ? withHistory(plain, task.losses, this.#jobOf(task).trace) : plain;
       },
     );
     return { assignments, hasMore: this.#turns.size > 0 };
   }
 
+  /** Takes a task that `findSuspect` has found, out of its turn. */
+  takeOne(worker: number, key: TaskKey): Assignment {
+    const job = this.#jobOf(key);
+    const task = job.tasks.get(key.index) as Task;
+    this.#dequeue(job, task);
+    return withHistory(this.#assign(task, worker), task.losses, job.trace);
+  }
+
+  /** The first queued task of this tier, or the one with this key, unless its job is suspended. */
+  findSuspect(tier: Tier, key?: TaskKey): WaitingTask | undefined {
+    if (this.#withSuspects.size === 0) return undefined;
+    for (const [number, job] of this.#withSuspects.range(key?.job, key && key.job + 1)) {
+      const task = key === undefined ? job.queued.first(tier, tier) : job.tasks.get(key.index);
+      if (task?.worker !== 0 || tierOf(task.losses) !== tier || !this.#turns.has(number)) continue;
+      const { module } = job.terms;
+      const id = idOfKey(job.terms.key) ?? null;
+      return { job: number, index: task.index, module, id, losses: task.losses };
+    }
+    return undefined;
+  }
+
   /** Of the task that has the next turn; 0 if there is none. */
   get nextLosses(): number {
-    return this.#turns.first?.queued.first()?.[1].losses ?? 0;
+    return this.#turns.first?.queued.first(tiers.rival)?.losses ?? 0;
   }
 
   *attempts(): Generator<RunningTask> {
@@ -196,8 +229,9 @@ export class JobTable {
     return failures <= this.#jobOf(task).terms.retries;
   }
 
-  get hasTurns(): boolean {
-    return this.#turns.size > 0;
+  hasTurns({ suspects }: Admission): boolean {
+    if (this.#turns.size > this.#withSuspects.size) return true;
+    return this.#turns.values().some(({ queued }) => queued.first(tierMaxOf(suspects)) !== undefined);
   }
 
   /** Whether the report is of the current attempt of a task. */
@@ -288,7 +322,7 @@ export class JobTable {
     else {
       const task = { ...row[1], input: ownCopyOf(row[1].input) };
       this.#jobOf(task).tasks.set(task.index, task);
-      if (task.worker === 0) this.#jobOf(task).queued.set(task.index, task);
+      if (task.worker === 0) this.#addQueued(this.#jobOf(task), task);
       else addTo(this.#byWorker, task.worker, task);
     }
   }
@@ -336,17 +370,43 @@ export class JobTable {
     return found;
   }
 
-  /** A task leaves the queue when the one after it is asked for, so one that does not fit into a batch stays. */
-  *#inTurns(count: number, lossesMax = Number.POSITIVE_INFINITY): Generator<Task> {
-    let left = count;
-    for (let job = this.#turns.first; job !== undefined; job = this.#turns.first) {
-      const [, task] = job.queued.first() ?? [];
-      if (left-- <= 0 || task === undefined || task.losses > lossesMax) return;
-      yield task;
-      job.queued.delete(task.index);
-      this.#turns.delete(job.number);
-      if (job.queued.size > 0) this.#turns.set(job.number, job);
+  /**
+   * A task leaves the queue when the one after it is asked for, so one that does not fit into a batch stays. A job that has
+   * only tasks which must be passed loses its turn.
+   */
+  *#inTurns(count: number, { lossesMax = Number.POSITIVE_INFINITY, suspects }: Admission): Generator<Task> {
+    const passed: Job[] = [];
+    let [left, suspectsLeft] = [count, suspects];
+    try {
+      for (let job = this.#turns.first; job !== undefined && left > 0; job = this.#turns.first) {
+        const task = job.queued.first(tierMaxOf(suspectsLeft));
+        if (task === undefined) {
+          passed.push(job);
+          this.#turns.delete(job.number);
+          continue;
+        }
+        if (task.losses > lossesMax) return;
+        yield task;
+        left -= 1;
+        if (suspectsLeft !== undefined && task.losses >= lossesOf.suspect) suspectsLeft -= 1;
+        this.#dequeue(job, task);
+      }
+    } finally {
+      for (const job of passed) this.#turns.set(job.number, job);
     }
+  }
+
+  #dequeue(job: Job, task: Task): void {
+    job.queued.delete(task);
+    if (task.losses >= lossesOf.suspect && job.queued.first(tiers.rival, tiers.suspect) === undefined)
+      this.#withSuspects.delete(job.number);
+    this.#turns.delete(job.number);
+    if (!job.queued.isEmpty) this.#turns.set(job.number, job);
+  }
+
+  #addQueued(job: Job, task: Task): void {
+    job.queued.add(task);
+    if (task.losses >= lossesOf.suspect) this.#withSuspects.set(job.number, job);
   }
 
   #assign(task: Task, worker: number): Assignment {
@@ -373,7 +433,7 @@ export class JobTable {
     const job = this.#jobOf(task);
     this.#byWorker.get(task.worker)?.delete(task);
     task.worker = 0;
-    job.queued.set(task.index, task);
+    this.#addQueued(job, task);
     if (!this.#suspended.has(job.number)) this.#giveTurn(job);
   }
 
@@ -389,7 +449,7 @@ export class JobTable {
     job.tasks.delete(task.index);
     entry.notify(topicOf(job.number));
     if (job.terms.lease !== 0) return;
-    if (version >= 2) job.recordEnd(task, wall.startMs);
+    if (version >= 2) job.recordEnd(task, wall.startMs, version >= 8);
     if (version >= 7) return this.#expireAt(job, wall.startMs + resultKeptMs);
     job.endsAtMs = entry.leaseTimeMs + resultKeptMs;
     this.#deadlines.add(job.endsAtMs, job.number);
@@ -408,6 +468,7 @@ export class JobTable {
     this.#byCaller.get(job.terms.lease)?.delete(job);
     this.#turns.delete(job.number);
     this.#suspended.delete(job.number);
+    this.#withSuspects.delete(job.number);
     if (job.endsAtMs !== null) this.#deadlines.delete(job.endsAtMs, job.number);
     if (job.expiresAtMs !== undefined) this.#expiring.delete(job.expiresAtMs, job.number);
     this.#context.entry.notify(topicOf(job.number));

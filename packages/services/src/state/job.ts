@@ -3,6 +3,7 @@ import { SortedMap } from '@quorate/consensus';
 import type { Failure, JobEvent, JobTerms } from '../format/job-messages.ts';
 import { ownCopyOf, type StoredValue, sizeOf } from '../format/value.ts';
 import { firstBatch } from './batch.ts';
+import { type Tier, tierOf, tiers } from './lost-workers.ts';
 
 /** Its fields are a stored format. */
 export interface Task {
@@ -33,15 +34,46 @@ export interface JobRecord {
   readonly openedAtMs: number;
   readonly finishedAtMs?: number;
   readonly attempts?: number;
+  /** From version 8 on, if there were any. */
+  readonly losses?: number;
   /** Of a job that has failed, for `retry`. */
   readonly input?: StoredValue;
+}
+
+/** The tasks of a job that wait for a worker, in the order of their indexes. */
+class QueuedTasks {
+  /** By tier. Most jobs only ever have the first. */
+  readonly #tiers: (SortedMap<number, Task> | undefined)[] = [];
+
+  get isEmpty(): boolean {
+    return !this.#tiers.some((tasks) => tasks !== undefined && tasks.size > 0);
+  }
+
+  first(tierMax: Tier, tierMin: Tier = tiers.ordinary): Task | undefined {
+    let first: Task | undefined;
+    for (let tier: number = tierMin; tier <= tierMax; tier++) {
+      const task = this.#tiers[tier]?.first()?.[1];
+      if (task !== undefined && (first === undefined || task.index < first.index)) first = task;
+    }
+    return first;
+  }
+
+  add(task: Task): void {
+    const tier = tierOf(task.losses);
+    this.#tiers[tier] ??= new SortedMap();
+    this.#tiers[tier].set(task.index, task);
+  }
+
+  delete(task: Task): void {
+    this.#tiers[tierOf(task.losses)]?.delete(task.index);
+  }
 }
 
 export class Job {
   readonly number: number;
   readonly terms: JobTerms;
   readonly tasks = new Map<number, Task>();
-  readonly queued = new SortedMap<number, Task>();
+  readonly queued = new QueuedTasks();
   /** By position, in its order. */
   readonly events = new Map<number, JobEvent>();
   /** How many inputs it was given. */
@@ -80,10 +112,11 @@ export class Job {
     this.addEvent([++this.#lastPosition, index, type, failure, failures + losses]);
   }
 
-  recordEnd({ failures, losses, input }: Task, finishedAtMs: number): void {
+  recordEnd({ failures, losses, input }: Task, finishedAtMs: number, keepsLosses: boolean): void {
     const hasCompleted = this.events.get(this.#lastPosition)?.[2] === 'result';
     const outcome = hasCompleted ? { attempts: failures + losses + 1 } : { input };
     this.record = { openedAtMs: this.record?.openedAtMs ?? 0, finishedAtMs, ...outcome };
+    if (keepsLosses && losses > 0) this.record = { ...this.record, losses };
   }
 
   /** Only the latest of a task is kept. */

@@ -112,6 +112,7 @@ export class ServicesState {
       case commandKind.workOn:
       case commandKind.workExcept:
       case commandKind.workApart:
+      case commandKind.workBeside:
         return this.#queues.growsBy(command[2]) > 0;
       case commandKind.schedule:
         return !this.#queues.hasSchedule(command[1]);
@@ -303,6 +304,9 @@ export class ServicesState {
       case commandKind.workApart:
         this.#requireVersion(7, command);
         return this.#queues.apply(command);
+      case commandKind.workBeside:
+        this.#requireVersion(8, command);
+        return this.#queues.apply(command);
       case commandKind.commitWithJobs:
         return this.#queues.commitWith(command[1], () => this.#commit(command[2], entry));
       case commandKind.writeSmallFile:
@@ -400,6 +404,7 @@ export class ServicesState {
       case 'readyJobs':
       case 'hasJobsExcept':
       case 'nextSuspect':
+      case 'isHeldBack':
       case 'unservedQueues':
       case 'waitingModule':
       case 'queues':

@@ -49,12 +49,12 @@ test.each([
     await expect(jobs.run(taskUrl, null)).rejects.toThrow('declined');
     expect(await warningsAfter(jobs.enqueue(taskUrl, null, { id: 'first' }), 10_000)).toEqual([
       expect.stringMatching(
-        /no-such-file\.js .* "first": TypeError: declined\n.*failed-jobs\.test\.ts.*the reason/s,
+        /attempt of the job "first" .*no-such-file\.js\) ended with an error: TypeError: declined\n.*failed-jobs\.test\.ts.*the reason/s,
       ),
     ]);
     expect(await warningsAfter(jobs.enqueue(taskUrl, null), 10_000)).toEqual([]);
     expect(await warningsAfter(jobs.schedule('tick', otherUrl, null, { everyMs: 10_000 }), 45_000)).toEqual([
-      expect.stringMatching(/other\.js .* "tick@/),
+      expect.stringMatching(/"tick@.*other\.js/),
     ]);
     expect(await warningsAfter(orders.at('a').forget(), 5_000)).toEqual([expect.stringContaining('"order-')]);
   }),
@@ -87,8 +87,11 @@ test('a job that waits for its retry shows its module and due time, and its inpu
       module: expect.stringMatching(/no-such-file.js$/),
       input: undefined,
     });
+    expect(job?.error?.message).toMatch(/no-such-file.js is being retried after an error: no$/);
     expect(job?.dueAtMs).toBeGreaterThan(cluster.clock.wallMs());
     expect(
       await Promise.all(['retried', 'completed', 'run'].map((id) => jobs.get(id, { input: true }))),
     ).toMatchObject([{ input: { to: 'ada' } }, { input: undefined, dueAtMs: undefined }, { input: null }]);
+    await jobs.cancel('retried');
+    expect((await jobs.get('retried'))?.error?.message).toMatch(/ was cancelled after an error: no$/);
   }));

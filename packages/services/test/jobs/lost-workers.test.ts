@@ -19,12 +19,16 @@ type Input = readonly [durationMs: number, kills?: boolean];
 class WorkerProcess {
   running = 0;
   deaths = 0;
+  /** Those of its present life. */
+  warnings: string[] = [];
   readonly #cluster: WorkloadCluster;
   readonly #workers: readonly JobsOptions[];
 
   constructor(cluster: WorkloadCluster, ...workers: JobsOptions[]) {
     this.#cluster = cluster;
     this.#workers = workers;
+    const emit = vi.spyOn(process, 'emitWarning').mockImplementation((line) => this.warnings.push(`${line}`));
+    onTestFinished(() => emit.mockRestore());
     this.#start();
   }
 
@@ -50,6 +54,7 @@ class WorkerProcess {
 
   #start(): void {
     const client = this.#cluster.addClient(`worker-${this.deaths}`);
+    this.warnings = [];
     const task = withTask(async ([durationMs, kills]: Input) => {
       this.running += 1;
       await pause(client.clock, durationMs);
@@ -65,7 +70,7 @@ async function simulate(
   stateMachines = serviceStateMachines,
 ): Promise<void> {
   await simulateCluster(
-    { seed: 1, nodes: 1, faults: false, tuning: largeTuning, stateMachines },
+    { seed: 1, nodes: 1, faults: false, tuning: largeTuning, virtualMsMax: 1e7, stateMachines },
     async (cluster) => run(cluster, await Jobs.open(cluster, { work: [] })),
   );
 }
@@ -75,6 +80,12 @@ const ways = {
   run: (jobs: Jobs, input: Input) => jobs.run(taskUrl, input, { retries: 0 }),
 };
 const lost = /its worker was lost 10 times/;
+
+async function timeOf({ clock }: WorkloadCluster, work: Promise<unknown>): Promise<number> {
+  const sinceMs = clock.nowMs();
+  await work;
+  return clock.nowMs() - sinceMs;
+}
 
 test.each([
   ['enqueue', [{}]],
@@ -104,77 +115,133 @@ test('a job that is alone on another worker of the dying process completes', () 
     expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
   }));
 
-test('a job that takes longer than its first trials to kill its worker fails too', () =>
-  simulate(async (cluster, jobs) => {
-    new WorkerProcess(cluster, { concurrency: 2 });
-    await jobs.enqueue(taskUrl, [12_000, true], { id: 'slow' });
-    await jobs.schedule('load', taskUrl, [5_000], { everyMs: 1_000 });
-    await expect(jobs.wait('slow', { timeoutMs: 300_000 })).rejects.toThrow(lost);
-  }));
-
-test('one loss limits nothing, each further one leaves a quarter, and then the full concurrency returns', () =>
-  simulate(async (cluster, jobs) => {
-    const enqueue = () => Promise.all(range(16).map(() => jobs.enqueue(taskUrl, [1_000])));
-    const first = await enqueue();
-    const process = new WorkerProcess(cluster, { concurrency: 16 });
-    await process.killWhenRunning([16, 16, 4]);
-    await Promise.all(range(4).map(enqueue));
-    await Promise.all(first.map((id) => jobs.wait(id)));
-    await Promise.all(range(4).map(enqueue));
-    await process.untilRunning(16);
-  }));
-
-test.each([1, 2])(
-  'a worker with one of %i suspects does not poll the log, and takes more after the trial',
-  (count) =>
+test.each([
+  ['one worker', 60_000, 14, [{ concurrency: 8 }]],
+  ['three workers', 12_000, 12, [{ concurrency: 3 }, { concurrency: 3 }, { concurrency: 3 }]],
+])(
+  'a job that kills %s after %i ms fails, and its long and short neighbors do not',
+  (_, afterMs, deathsMax, workers) =>
     simulate(async (cluster, jobs) => {
-      for (const _ of range(count)) await jobs.enqueue(taskUrl, [600_000]);
-      const process = new WorkerProcess(cluster, { concurrency: 4 });
-      await process.killWhenRunning([count, count]);
-      await process.untilRunning(1);
-      for (const _ of range(5)) await jobs.enqueue(taskUrl, [600_000]);
-      const propose = vi.spyOn(ServiceGroup.prototype, 'propose');
-      onTestFinished(() => propose.mockRestore());
-      await cluster.sleep(8_000);
-      expect([process.running, propose.mock.calls.length]).toEqual([1, 0]);
-      await cluster.sleep(15_000);
-      expect(process.running).toBe(4);
-      expect(propose.mock.calls.map(([[kind]]) => kind)).toEqual(Array(count).fill(commandKind.workApart));
+      const process = new WorkerProcess(cluster, ...workers.map((one) => ({ ...one, ttlMs: 5_000 })));
+      for (const id of ['a', 'b', 'deadly', 'c', 'd'])
+        await jobs.enqueue(taskUrl, id === 'deadly' ? [afterMs, true] : [3_600_000], { id });
+      await jobs.schedule('load', taskUrl, [6_000], { everyMs: 7_000 });
+      await expect(jobs.wait('deadly', { timeoutMs: 2_000_000 })).rejects.toThrow(/its worker was lost/);
+      expect(process.deaths).toBeLessThanOrEqual(deathsMax);
+      expect(await jobs.get('deadly')).toMatchObject({ losses: process.deaths });
+      expect(await jobs.queues()).toMatchObject([{ failed: 1 }]);
     }),
 );
 
-test('a worker stops making room for a suspect that is gone', () =>
+test('twelve kills fail no long job, and only a trial makes other jobs wait', () =>
   simulate(async (cluster, jobs) => {
-    const suspect = await jobs.enqueue(taskUrl, [600_000]);
-    const process = new WorkerProcess(cluster, { concurrency: 4 });
-    await process.killWhenRunning([1, 1]);
-    await jobs.enqueue(taskUrl, [600_000]);
-    await cluster.sleep(2_000);
-    await jobs.enqueue(taskUrl, [600_000]);
-    await cluster.sleep(500);
-    expect([process.running, (await jobs.get(suspect))?.state]).toEqual([1, 'waiting']);
-    await jobs.cancel(suspect);
+    const process = new WorkerProcess(cluster, { ttlMs: 5_000 });
+    const long = await Promise.all(range(10).map(() => jobs.enqueue(taskUrl, [3_600_000])));
+    const waitsMs: number[] = [];
+    for (let kill = 1; kill <= 12; kill++) {
+      await cluster.sleep(45_000);
+      process.kill();
+      await cluster.sleep(6_000);
+      waitsMs.push(await timeOf(cluster, ways[kill % 2 ? 'run' : 'enqueue'](jobs, [0])));
+    }
+    expect(Math.max(...waitsMs.slice(0, 8))).toBeLessThan(500);
+    for (const [at, ms] of waitsMs.slice(8).entries()) expect(ms).toBeLessThan(10_000 * 2 ** at + 500);
+    expect(await jobs.get(long[0] as string)).toMatchObject({ losses: 12 });
+    expect(await jobs.queues()).toMatchObject([{ failed: 0 }]);
+  }));
+
+test.each(['enqueue', 'run', 'map'] as const)(
+  'jobs of the same queue and module pass the suspects of %s, which start gradually',
+  (way) =>
+    simulate(async (cluster, jobs) => {
+      const inputs = range(20).map((): Input => [600_000]);
+      if (way === 'map') jobs.map(taskUrl, inputs)[Symbol.asyncIterator]().next().catch(String);
+      else for (const input of inputs) ways[way](jobs, input).catch(String);
+      const process = new WorkerProcess(cluster, {});
+      await process.killWhenRunning([20, 20]);
+      await process.untilRunning(1);
+      for (const other of Object.values(ways))
+        expect(await timeOf(cluster, other(jobs, [0]))).toBeLessThan(200);
+      for (const count of [2, 4, 8, 16, 20]) await process.untilRunning(count);
+      expect(process.warnings).toEqual([expect.stringMatching(/holds back .*no-such-file.*lost 2 times/)]);
+    }),
+);
+
+test('200 jobs that eight kills have interrupted end within 30 seconds', () =>
+  simulate(async (cluster, jobs) => {
+    const process = new WorkerProcess(cluster, { concurrency: 200, ttlMs: 5_000 });
+    const ids = await Promise.all(range(200).map(() => jobs.enqueue(taskUrl, [15_000])));
+    for (let kill = 0; kill < 8; kill++) {
+      await cluster.sleep(14_000);
+      process.kill();
+    }
+    expect(await timeOf(cluster, Promise.all(ids.map((id) => jobs.wait(id))))).toBeLessThan(30_000);
+    expect(await jobs.get(ids[0] as string)).toMatchObject({ losses: 8 });
+  }));
+
+/** The job `rival` has lost nine workers, and the tenth has started a long job before it learns that. */
+async function makingRoom(cluster: WorkloadCluster, jobs: Jobs): Promise<WorkerProcess> {
+  await jobs.enqueue(taskUrl, [600_000], { id: 'rival' });
+  const process = new WorkerProcess(cluster, { concurrency: 4 });
+  await process.killWhenRunning(Array(9).fill(1));
+  await jobs.enqueue(taskUrl, [600_000]);
+  await cluster.sleep(2_000);
+  await jobs.enqueue(taskUrl, [600_000]);
+  await cluster.sleep(500);
+  expect(process.running).toBe(1);
+  expect(process.warnings).toEqual([
+    expect.stringMatching(/holds back all other jobs to try the job "rival".* 10 s/),
+  ]);
+  return process;
+}
+
+test('a worker makes room for a limited time, and does not poll the log meanwhile', () =>
+  simulate(async (cluster, jobs) => {
+    const process = await makingRoom(cluster, jobs);
+    const propose = vi.spyOn(ServiceGroup.prototype, 'propose');
+    onTestFinished(() => propose.mockRestore());
+    await cluster.sleep(7_000);
+    expect([process.running, propose.mock.calls.length]).toEqual([1, 0]);
+    await process.untilRunning(3);
+  }));
+
+test('only one worker makes room, and it stops when the job is cancelled', () =>
+  simulate(async (cluster, jobs) => {
+    const process = await makingRoom(cluster, jobs);
+    const other = await Jobs.open(cluster, { ...withTask(() => 'other'), work: ['other'] });
+    expect(await other.wait(await jobs.enqueue(taskUrl, 0, { queue: 'other' }), { timeoutMs: 500 })).toBe(
+      'other',
+    );
+    await jobs.cancel('rival');
     await cluster.sleep(500);
     expect(process.running).toBe(2);
   }));
 
-test('a worker runs jobs under version 6, and follows the upgrade without becoming idle', () =>
-  simulate(
-    async (cluster, jobs) => {
-      await jobs.enqueue(taskUrl, [600_000]);
-      new WorkerProcess(cluster, { ttlMs: 60_000 });
-      const propose = vi.spyOn(ServiceGroup.prototype, 'propose');
-      onTestFinished(() => propose.mockRestore());
-      await ways.enqueue(jobs, [1]);
-      expect(propose.mock.lastCall?.[0][0]).toBe(commandKind.workOn);
-      cluster.deploy({ stateMachines: serviceStateMachines });
-      for (const node of cluster.nodes) await cluster.faults.restart(node);
-      await cluster.sleep(5_000);
-      await ways.enqueue(jobs, [1]);
-      expect(propose.mock.lastCall?.[0][0]).toBe(commandKind.workApart);
-    },
-    { [servicesGroupName]: defineServices(defaultHistoryLimits, callVersions, 6) },
-  ));
+test.each([
+  [6, commandKind.workOn],
+  [7, commandKind.workApart],
+])(
+  'a worker runs suspects under version %i, and follows the upgrade without becoming idle',
+  (version, kind) =>
+    simulate(
+      async (cluster, jobs) => {
+        await jobs.enqueue(taskUrl, [600_000]);
+        const process = new WorkerProcess(cluster, { ttlMs: 3_000 });
+        await process.killWhenRunning([1, 1, 1]);
+        await process.untilRunning(1);
+        const propose = vi.spyOn(ServiceGroup.prototype, 'propose');
+        onTestFinished(() => propose.mockRestore());
+        await ways.enqueue(jobs, [1]);
+        expect(propose.mock.lastCall?.[0][0]).toBe(kind);
+        cluster.deploy({ stateMachines: serviceStateMachines });
+        for (const node of cluster.nodes) await cluster.faults.restart(node);
+        await cluster.sleep(5_000);
+        await ways.enqueue(jobs, [1]);
+        expect(propose.mock.lastCall?.[0][0]).toBe(commandKind.workBeside);
+      },
+      { [servicesGroupName]: defineServices(defaultHistoryLimits, callVersions, version) },
+    ),
+);
 
 test('computations that add up to more than the lease complete, and the warning names the cause', () =>
   inWorld(async ({ world, cluster, warnings }) => {

@@ -30,7 +30,7 @@ const plantedBugs: readonly (readonly [JobsTest, bug: string, Removal, red: RegE
     promises.once,
     'the puts of an attempt that was replaced are written',
     method('services/src/state/services-state.ts#ServicesState#apply', (apply) => (self, command, entry) => {
-      for (const [ticket, , , news] of command[0] === commandKind.workApart ? command[2] : [])
+      for (const [ticket, , , news] of command[0] === commandKind.workBeside ? command[2] : [])
         if (self.query(['endedJobs', [ticket]]).length > 0)
           for (const put of news[2] ?? []) apply.call(self, [commandKind.put, ...put], entry);
       return apply.call(self, command, entry);

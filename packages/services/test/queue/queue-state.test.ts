@@ -27,6 +27,16 @@ function tableWith(limits: Partial<typeof queueLimits>, version = 4) {
   return { table, setTime };
 }
 
+function take(
+  table: QueueTable,
+  count: number,
+  idle: number,
+  queues: string[] | null,
+  skipped: string[] = [],
+) {
+  return table.take({ lease: 7, count, idle, queues, skipped });
+}
+
 const orderOf = (id: string, input = '', queue = 'mail') =>
   [id, '', input, 0, 0, terms.with(0, queue) as never] as const;
 
@@ -45,7 +55,7 @@ test('there is no room past the limits on jobs, bytes and queues, until a job ha
 test('the jobs that finished first go when the results exceed their budget', () => {
   const { table, setTime } = tableWith({ finishedBytesMax: 3_000 });
   for (const id of 'abc') table.create(orderOf(id));
-  for (const [at, [ticket]] of table.take(7, 3, 3, null).reverse().entries()) {
+  for (const [at, [ticket]] of take(table, 3, 3, null).reverse().entries()) {
     setTime(2_000 + at);
     table.report(ticket, ['complete', 'x'.repeat(1_000), []]);
   }
@@ -61,7 +71,7 @@ const failed: News = ['fail', failureOf('')];
 const notLoaded: News = ['invalid', { ...failureOf('no such file'), isOfWorker: true }];
 
 function runNext(table: QueueTable, news: News): void {
-  for (const [ticket] of table.take(7, 1, 1, null)) table.report(ticket, news);
+  for (const [ticket] of take(table, 1, 1, null)) table.report(ticket, news);
 }
 
 test('200 MiB of results that actors await outlast the budgets and their keepMs, until they are released', () => {
@@ -148,8 +158,11 @@ test('a worker that skips a module takes the other jobs of all queues in their o
     ['c', 'x.js', 0],
   ] as const;
   for (const [at, job] of jobs.entries()) table.create([`${at}`, '', at, 0, 0, [...job, 0, 0, 0, 0, 0]]);
-  expect(table.take(7, 9, 9, null, ['new.js']).map((assignment) => assignment[4])).toEqual([3, 4, 2]);
-  expect([table.hasOpen(null, ['new.js']), table.hasOpen(null)]).toEqual([false, true]);
+  expect(take(table, 9, 9, null, ['new.js']).map((assignment) => assignment[4])).toEqual([3, 4, 2]);
+  expect([
+    table.hasOpen({ queues: null, skipped: ['new.js'] }),
+    table.hasOpen({ queues: null, skipped: [] }),
+  ]).toEqual([false, true]);
 });
 
 test('a schedule whose task was renamed does not wait for the job that no worker can load', () => {
@@ -191,7 +204,7 @@ test('the window of a rate limit slides', () => {
   for (const id of 'abcdefghi') table.create(orderOf(id));
   const takenAt = (ms: number, count: number): number => {
     setTime(ms);
-    return table.take(7, count, count, null).length;
+    return take(table, count, count, null).length;
   };
   expect([takenAt(1_000, 1), takenAt(1_900, 9), takenAt(1_999, 9), table.dueAtMs]).toEqual([1, 2, 0, 2_000]);
   expect([takenAt(2_000, 9), takenAt(2_899, 9), takenAt(2_900, 9)]).toEqual([1, 0, 2]);
@@ -201,7 +214,7 @@ test('workers that name their queues do not change the turn of other workers', (
   const { table } = tableWith({});
   for (const queue of 'aabbzzz') table.create(orderOf(`job ${table.index.byNumber.size}`, '', queue));
   const queuesTaken = [null, ['z'], null, ['z'], ['b', 'a']].map((names) =>
-    table.take(7, names?.length ?? 1, 1, names).map(([ticket]) => table.queueOf(ticket)),
+    take(table, names?.length ?? 1, 1, names).map(([ticket]) => table.queueOf(ticket)),
   );
   expect(queuesTaken.flat().join('')).toBe('azbzba');
 });
@@ -212,7 +225,7 @@ test('a snapshot keeps the starts of a rate limit that was removed while the clo
   context.wall.advance({ ms: 1_000, isAgreed: false }, true);
   table.configure('mail', { concurrency: 9, rateLimit: [1, 1_000] });
   table.create(orderOf('a'));
-  table.take(7, 1, 1, null);
+  take(table, 1, 1, null);
   table.configure('mail', { rateLimit: [0, 0] });
   const restored = new QueueTable(context, () => undefined);
   for (const row of table.rows()) restored.add(row);
@@ -268,6 +281,8 @@ async function runRandomQueueCommands(seed: number, restores: boolean, version =
     if (step % 30 === 0) lease = state.apply([commandKind.grant, 1_000], entry) as number;
     const work = (): Command => {
       const fields = [lease, reports(), below(4), below(3), oneOf(null, ['mail', 'video'])] as const;
+      if (version >= 8 && below(9) > 0)
+        return [commandKind.workBeside, ...fields, [], below(3), oneOf(null, 'watch', 'trial', 'trial')];
       return version < 7
         ? [commandKind.workOn, ...fields]
         : [commandKind.workApart, ...fields, [], below(4), false];
@@ -311,14 +326,14 @@ async function runRandomQueueCommands(seed: number, restores: boolean, version =
     state = new ServicesState(defaultHistoryLimits, version);
     await state.restore(snapshot);
   }
-  // Only queries have this field, and no log depends on them.
-  return JSON.stringify(told, (key, value) => (key === 'dueAtMs' ? undefined : value));
+  // Only queries have these fields, and no log depends on them.
+  return JSON.stringify(told, (key, value) => (key === 'dueAtMs' || key === 'losses' ? undefined : value));
 }
 
 test.each([
   [1, 4],
-  [2, 4],
   [3, 7],
+  [4, 8],
 ])(
   'a replica that restores snapshots continues like one that never does, seed %i, version %i',
   async (seed, version) => {
@@ -341,6 +356,14 @@ test('version 6 has the results that it has in 0.5.0', async () => {
   const told = await runRandomQueueCommands(1, false, 6);
   expect(createHash('sha256').update(told).digest('hex')).toBe(
     '79596dd142deee0039f85b7b66817ca002c52b31aabb03af6ee6e9c0d0bb7493',
+  );
+});
+
+test('version 7 has the results that it has in 0.6.0', async () => {
+  const told = await runRandomQueueCommands(1, false, 7);
+  expect(told).toContain('"suspect":');
+  expect(createHash('sha256').update(told).digest('hex')).toBe(
+    'bfe8845f32cbed37bbe703b94fe60f3b79ea700b884cdc70a751122272ca87d4',
   );
 });
 

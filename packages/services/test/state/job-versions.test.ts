@@ -1,6 +1,6 @@
-/** The rules that version 7 has changed, beside those of version 6, which replays still follow. */
+/** The rules that versions 7 and 8 have changed, beside those of earlier versions, which replays still follow. */
 import { describe, expect, test } from 'vitest';
-import type { Report, Taken } from '../../src/format/job-messages.ts';
+import type { Report, Taken, Watch } from '../../src/format/job-messages.ts';
 import { type Command, commandKind } from '../../src/format/message.ts';
 import type { JobView } from '../../src/format/queue-messages.ts';
 import { defaultHistoryLimits } from '../../src/state/history.ts';
@@ -46,6 +46,16 @@ class Machine {
     const taken = [...this.apply<Taken>(...command).assignments];
     if (taken.length < count) taken.push(...this.apply<Taken>(...command).assignments);
     return { lease, taken };
+  }
+
+  /** Between any two commands, the state goes through a snapshot. */
+  async workBeside(lease: number, kept: Watch | null = null, suspects = 9, count = 9): Promise<Taken> {
+    await this.restoreAs(8);
+    return this.apply<Taken>(commandKind.workBeside, lease, [], count, count, null, [], suspects, kept);
+  }
+
+  grant(ttlMs = 1_000): number {
+    return this.apply<number>(commandKind.grant, ttlMs);
   }
 
   completeAll(): void {
@@ -103,6 +113,100 @@ describe.each([
     machine.take('workApart', 1);
     machine.passLeaseTime(1_000);
     expect(machine.statesOf('a', 'b').sort()).toEqual(['failed', 'waiting']);
+  });
+});
+
+describe.each(['enqueue', 'run'] as const)('under version 8, jobs of %s', (way) => {
+  const idsOf = ({ assignments }: Taken) => assignments.map((assignment) => assignment[7]);
+  const rivalOf = ({ rival }: Taken) => rival && `${rival[1]} of ${rival[0][7]}`;
+
+  /** The jobs `a` and `b` have lost so many workers of version 7. */
+  function lost(losses: number): Machine {
+    const machine = new Machine(8);
+    for (const id of ['a', 'b']) machine[way](id);
+    for (let count = 0; count < losses; count++) {
+      machine.take('workApart');
+      machine.passLeaseTime(1_000);
+    }
+    return machine;
+  }
+
+  test('pass the suspects that a worker may not take', async () => {
+    const machine = lost(2);
+    machine[way]('fresh');
+    const lease = machine.grant();
+    expect(idsOf(await machine.workBeside(lease, null, 1))).toEqual(['a', 'fresh']);
+    expect(await machine.workBeside(lease, null, 0)).toMatchObject({
+      assignments: [],
+      hasMore: false,
+      waiting: ['task.js', 'b', 2],
+    });
+    expect([0, 1].map((suspects) => machine.state.query(['isHeldBack', null, [], suspects]))).toEqual([
+      true,
+      false,
+    ]);
+  });
+
+  test('start one at a time as rivals, and fail only on trial', async () => {
+    const machine = lost(9);
+    const [first, second] = [machine.grant(), machine.grant()];
+    expect(rivalOf(await machine.workBeside(first))).toBe('watch of a');
+    expect(rivalOf(await machine.workBeside(second))).toBeUndefined();
+    await machine.workBeside(first, null, 9, 0);
+    expect(rivalOf(await machine.workBeside(second))).toBe('watch of b');
+    machine.passLeaseTime(1_000);
+    expect(machine.statesOf('a', 'b')).toEqual(['waiting', 'waiting']);
+    machine[way]('fresh');
+    const taken = await machine.workBeside(machine.grant());
+    expect([rivalOf(taken), idsOf(taken)]).toEqual(['trial of b', []]);
+    await machine.restoreAs(8);
+    machine.passLeaseTime(1_000);
+    expect(machine.state.query(['job', 'b'])).toMatchObject({ state: 'failed', losses: 11 });
+  });
+
+  test.each(['shared', 'given up', 'over'] as const)('outlast a trial that is %s', async (how) => {
+    const machine = lost(9);
+    await machine.workBeside(machine.grant());
+    const lease = machine.grant(2_000);
+    if (how === 'shared') {
+      machine[way]('fresh');
+      await machine.workBeside(lease);
+    }
+    machine.passLeaseTime(1_000);
+    expect(rivalOf(await machine.workBeside(lease))).toBe('trial of a');
+    await machine.workBeside(
+      lease,
+      ({ shared: 'trial', 'given up': 'watch', over: null } as const)[how],
+      9,
+      0,
+    );
+    machine.passLeaseTime(1_000);
+    expect(machine.state.query(['job', 'a'])).toMatchObject({ state: 'waiting', losses: 11 });
+  });
+
+  test('have no trial until as much time has passed as the last one took', async () => {
+    const machine = lost(9);
+    await machine.workBeside(machine.grant());
+    machine.passLeaseTime(1_000);
+    expect(rivalOf(await machine.workBeside(machine.grant(30_000)))).toBe('trial of a');
+    machine.passLeaseTime(30_000);
+    expect(rivalOf(await machine.workBeside(machine.grant()))).toBe('watch of b');
+    machine.passLeaseTime(29_999);
+    const lease = machine.grant();
+    expect(rivalOf(await machine.workBeside(lease))).toBeUndefined();
+    machine.passLeaseTime(1);
+    expect(rivalOf(await machine.workBeside(lease))).toBe('trial of b');
+  });
+
+  test('do not wait for long for an accused rival that cannot start', async () => {
+    const machine = lost(9);
+    await machine.workBeside(machine.grant());
+    machine.passLeaseTime(1_000);
+    machine.apply(commandKind.changeJob, 'a', 'cancel');
+    const lease = machine.grant(60_000);
+    expect(rivalOf(await machine.workBeside(lease))).toBeUndefined();
+    machine.passLeaseTime(10_000);
+    expect(rivalOf(await machine.workBeside(lease))).toBe('watch of b');
   });
 });
 

@@ -8,6 +8,7 @@ import { RankedSet } from '../../collections/ranked-set.ts';
 import { SplitMap } from '../../collections/split-map.ts';
 import { awaitedMark, haveSameTerms, type QueueTerms, termAt } from '../../format/queue-messages.ts';
 import { resultKeptMs } from '../job-table.ts';
+import { lossesOf } from '../lost-workers.ts';
 import { AwaitedJobs, keptUntilMs } from './awaited-jobs.ts';
 import { NamedQueue } from './named-queue.ts';
 import { type PackedJob, pack, unpack, unpackAll } from './packed-job.ts';
@@ -50,6 +51,8 @@ function mayExpire(job: QueuedJob): boolean {
 export class JobIndex {
   readonly byNumber = new SortedMap<number, QueuedJob | PackedJob>();
   readonly queues = new SortedMap<string, NamedQueue>();
+  /** The queues in which a suspect or a rival waits. */
+  readonly queuesWithSuspects = new SortedMap<string, NamedQueue>();
   /** By the time at which they are due. */
   readonly delayed = new RankedSet();
   /** The finished jobs, by the time at which they are removed. */
@@ -85,7 +88,7 @@ export class JobIndex {
 
   findWaitingModule(matches: (module: string) => boolean): string | undefined {
     for (const [, queue] of this.queues)
-      for (const module of queue.modules) if (matches(module)) return module;
+      for (const module of queue.waiting.modules) if (matches(module)) return module;
     return undefined;
   }
 
@@ -118,6 +121,8 @@ export class JobIndex {
     if (former === undefined) this.#numbers.set(job.id, job.number);
     else this.#unlink(unpack(job.number, former), queue);
     queue.add(job);
+    if (job.state === 'waiting' && job.losses >= lossesOf.suspect)
+      this.queuesWithSuspects.set(queue.name, queue);
     if (mayExpire(job)) {
       for (const kept of this.#budgetsOf(job)) kept.add(job);
       this.expiring.add(keptUntilMs(job), job.number);
@@ -148,6 +153,8 @@ export class JobIndex {
 
   #unlink(job: QueuedJob, queue: NamedQueue): void {
     queue.delete(job);
+    if (job.losses >= lossesOf.suspect && !queue.waiting.hasSuspects)
+      this.queuesWithSuspects.delete(queue.name);
     if (mayExpire(job)) {
       for (const kept of this.#budgetsOf(job)) kept.delete(job);
       this.expiring.delete(keptUntilMs(job), job.number);

@@ -99,7 +99,7 @@ export class JobQueues {
     this.#leases = parts.leases;
     this.#tasks = parts.tasks;
     this.#table = new QueueTable(context, parts.writePuts, limits);
-    this.#dispatcher = new Dispatcher(this.#table, parts.tasks);
+    this.#dispatcher = new Dispatcher(context, this.#table, parts.tasks);
   }
 
   apply(command: QueueCommand): unknown {
@@ -125,18 +125,20 @@ export class JobQueues {
       }
       case queueCommandKind.workOn:
       case queueCommandKind.workExcept:
-      case queueCommandKind.workApart: {
+      case queueCommandKind.workApart:
+      case queueCommandKind.workBeside: {
         const [, lease, reports, count, idle, queues] = command;
         const names = queues === null ? null : namesSchema(queues, 'queues');
         const skipped = command[0] === queueCommandKind.workOn ? [] : namesSchema(command[6], 'modules');
         for (const report of reports) this.#report(report);
+        const refused = this.#leases.check(integer()(lease, 'lease'));
+        if (refused !== undefined) return refused;
         const demand = { lease, count, idle, queues: names, skipped };
-        return (
-          this.#leases.check(integer()(lease, 'lease')) ??
-          (command[0] === queueCommandKind.workApart
-            ? this.#dispatcher.takeApart(demand, command[7], command[8])
-            : this.#dispatcher.take(demand))
-        );
+        if (command[0] === queueCommandKind.workBeside)
+          return this.#dispatcher.takeBeside({ ...demand, suspects: command[7] }, command[8]);
+        return command[0] === queueCommandKind.workApart
+          ? this.#dispatcher.takeApart(demand, command[7], command[8])
+          : this.#dispatcher.take(demand);
       }
       case queueCommandKind.changeJob:
         return this.#change(command[1], command[2]);
@@ -181,9 +183,11 @@ export class JobQueues {
       case 'readyJobs':
         return this.hasReady(query[1]);
       case 'hasJobsExcept':
-        return this.#dispatcher.hasMore(query[1], query[2]);
+        return this.#dispatcher.hasMore({ queues: query[1], skipped: query[2] });
       case 'nextSuspect':
-        return this.#dispatcher.nextSuspect(query[1], query[2]);
+        return this.#dispatcher.nextSuspect({ queues: query[1], skipped: query[2] });
+      case 'isHeldBack':
+        return this.#dispatcher.isHeldBack({ queues: query[1], skipped: query[2], suspects: query[3] });
       case 'unservedQueues':
         return this.#dispatcher.unservedQueues();
       case 'waitingModule':
@@ -226,13 +230,15 @@ export class JobQueues {
 
   /** Whether a worker of these queues can take a task. Null stands for all queues. */
   hasReady(queues: readonly string[] | null): true | NotYet {
-    if (this.#dispatcher.hasMore(queues)) return true;
+    if (this.#dispatcher.hasMore({ queues, skipped: [] })) return true;
     return new NotYet(queuedTopic, ...(queues?.map(openTopicOf) ?? [{ prefix: openTopicOf('') }]));
   }
 
   /** Tells a worker that still uses `work` to change to `workOn`. */
   withHint(taken: Taken): Taken {
-    return this.#table.hasOpen(null) ? { ...taken, hasMore: true, hasJobs: true } : taken;
+    return this.#table.hasOpen({ queues: null, skipped: [] })
+      ? { ...taken, hasMore: true, hasJobs: true }
+      : taken;
   }
 
   isCurrent(ticket: number): boolean {
@@ -330,7 +336,13 @@ export class JobQueues {
     if (row[0] === 'schedule') this.#schedules.add(row[1]);
     else if (row[0] === 'outbox') this.#lastByOutbox.set(row[1], row[2]);
     else if (row[0] === 'localOutbox') this.#localOutboxes.add(row[1]);
-    else if (row[0] === 'tasksFirst' || row[0] === 'worker') this.#dispatcher.add(row);
+    else if (
+      row[0] === 'tasksFirst' ||
+      row[0] === 'worker' ||
+      row[0] === 'watcher' ||
+      row[0] === 'rivalWatch'
+    )
+      this.#dispatcher.add(row);
     else this.#table.add(row);
   }
 

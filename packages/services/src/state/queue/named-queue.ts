@@ -1,8 +1,9 @@
 /** One named queue in the replicated state: the order of its waiting jobs, its limits and its counts. */
 import { SortedMap } from '@quorate/consensus';
 import { RankedSet } from '../../collections/ranked-set.ts';
-import { type JobState, type QueueSettings, type QueueView, termAt } from '../../format/queue-messages.ts';
+import type { JobState, QueueSettings, QueueView } from '../../format/queue-messages.ts';
 import type { QueuedJob } from './queued-job.ts';
+import { WaitingOrder } from './waiting-order.ts';
 
 /** A stored format. */
 export type NamedQueueRow = readonly [
@@ -13,6 +14,7 @@ export type NamedQueueRow = readonly [
 
 export class NamedQueue {
   readonly name: string;
+  readonly waiting = new WaitingOrder();
   settings: Required<QueueSettings> = { concurrency: 0, rateLimit: [0, 0], paused: false };
   failedAttempts = 0;
   /** The attempts that workers hold. That of a cancelled job counts until its worker has stopped it. */
@@ -26,9 +28,6 @@ export class NamedQueue {
     cancelled: 0,
   };
   #size = 0;
-  readonly #byPriority = new RankedSet();
-  /** The same order for each module that has waiting jobs. */
-  readonly #byModule = new Map<string, RankedSet>();
   readonly #byAge = new RankedSet();
   /** How many attempts began in each millisecond of the rate limit's window, which slides. */
   readonly #starts = new SortedMap<number, number>();
@@ -36,24 +35,6 @@ export class NamedQueue {
 
   constructor(name: string) {
     this.name = name;
-  }
-
-  /** The number of the job that runs next on a worker that skips these modules. */
-  next(skipped: readonly string[]): number | undefined {
-    if (skipped.length === 0) return this.#byPriority.first;
-    const firsts = new RankedSet();
-    for (const [module, { firstRank, first }] of this.#byModule)
-      if (first !== undefined && !skipped.includes(module)) firsts.add(firstRank, first);
-    return firsts.first;
-  }
-
-  /** Those of the waiting jobs. */
-  get modules(): Iterable<string> {
-    return this.#byModule.keys();
-  }
-
-  nextOf(module: string): number | undefined {
-    return this.#byModule.get(module)?.first;
   }
 
   get hasLimit(): boolean {
@@ -120,20 +101,15 @@ export class NamedQueue {
     this.#size += 1;
     this.#counts[job.state] += 1;
     if (job.state !== 'waiting') return;
-    this.#byPriority.add(-job.terms[termAt.priority], job.number);
+    this.waiting.add(job);
     this.#byAge.add(job.atMs, job.number);
-    const ofModule = this.#byModule.get(job.terms[termAt.module]) ?? new RankedSet();
-    ofModule.add(-job.terms[termAt.priority], job.number);
-    this.#byModule.set(job.terms[termAt.module], ofModule);
   }
 
   delete(job: QueuedJob): void {
     this.#size -= 1;
     this.#counts[job.state] -= 1;
     if (job.state !== 'waiting') return;
-    this.#byPriority.delete(-job.terms[termAt.priority], job.number);
+    this.waiting.delete(job);
     this.#byAge.delete(job.atMs, job.number);
-    this.#byModule.get(job.terms[termAt.module])?.delete(-job.terms[termAt.priority], job.number);
-    if (this.nextOf(job.terms[termAt.module]) === undefined) this.#byModule.delete(job.terms[termAt.module]);
   }
 }

@@ -21,8 +21,20 @@ import {
 } from '../../format/queue-messages.ts';
 import { type StoredValue, sizeOf } from '../../format/value.ts';
 import { batchBytesMax, itemBytes, stepsMax } from '../batch.ts';
-import type { RunningTask, WritePuts } from '../job-table.ts';
-import { failureAfter, type WorkerEnd } from '../lost-workers.ts';
+import type { WritePuts } from '../job-table.ts';
+import {
+  type Admission,
+  failureAfter,
+  lossesOf,
+  type RunningTask,
+  type TaskKey,
+  type Tier,
+  tierMaxOf,
+  tierOf,
+  tiers,
+  type WaitingTask,
+  type WorkerEnd,
+} from '../lost-workers.ts';
 import type { MachineContext } from '../machine-context.ts';
 import { JobIndex } from './job-index.ts';
 import type { NamedQueue, NamedQueueRow } from './named-queue.ts';
@@ -64,6 +76,27 @@ export type QueueTableRow =
   | readonly ['queue', row: NamedQueueRow]
   | readonly ['starts', queue: string, atMs: number, count: number]
   | readonly ['attempt', attempt: HeldAttempt];
+
+/** Which jobs a worker accepts. */
+export interface Selection extends Admission {
+  /**
+   * Null stands for all queues. Named ones take turns in this order, and leave the turn of the other workers alone, whose
+   * queues could starve otherwise.
+   */
+  readonly queues: readonly string[] | null;
+  /** The modules that the worker cannot load. */
+  readonly skipped: readonly string[];
+}
+
+export interface Demand extends Selection {
+  readonly lease: number;
+  readonly count: number;
+  /**
+   * So many start immediately. A queue with a limit keeps its turn until then, because a job that was taken ahead would count
+   * against the limit without running.
+   */
+  readonly idle: number;
+}
 
 export class QueueTable {
   readonly index = new JobIndex();
@@ -169,8 +202,8 @@ export class QueueTable {
   replaceModule(from: string, to: string): void {
     let steps = 0;
     for (const [, queue] of this.index.queues)
-      while (queue.nextOf(from) !== undefined && steps++ < stepsMax) {
-        const job = this.index.at(queue.nextOf(from));
+      while (queue.waiting.firstOf(from) !== undefined && steps++ < stepsMax) {
+        const job = this.index.at(queue.waiting.firstOf(from));
         const terms = this.index.shared(job.terms.with(termAt.module, to) as unknown as QueueTerms);
         this.#set({ ...job, terms, failure: null });
       }
@@ -208,67 +241,74 @@ export class QueueTable {
 
   // --- workers ----------------------------------------------------------------------------------
 
-  /** @param names null for all queues */
-  hasOpen(names: readonly string[] | null, skipped: readonly string[] = []): boolean {
-    if (skipped.length > 0) return this.#nextQueue(names, '', skipped) !== undefined;
-    return names === null ? this.#open.size > 0 : names.some((name) => this.#open.has(name));
+  hasOpen({ queues, skipped, suspects }: Selection): boolean {
+    if (skipped.length > 0 || (suspects !== undefined && this.index.queuesWithSuspects.size > 0))
+      return this.#nextQueue(queues, '', skipped, tierMaxOf(suspects)) !== undefined;
+    return queues === null ? this.#open.size > 0 : queues.some((name) => this.#open.has(name));
   }
 
-  /**
-   * @param idle so many start immediately. A queue with a limit keeps its turn until then, because a job that was taken
-   * ahead would count against the limit without running
-   * @param names take turns in this order. They leave the turn of the other workers alone, whose queues could starve otherwise
-   * @param skipped the modules that this worker cannot load
-   * @param lossesMax only from `workApart`
-   */
-  take(
-    worker: number,
-    count: number,
-    idle: number,
-    names: readonly string[] | null,
-    skipped: readonly string[] = [],
-    lossesMax?: number,
-  ): Assignment[] {
+  take(demand: Demand): Assignment[] {
+    const { lease, count, idle, queues: names, skipped, lossesMax } = demand;
+    let { suspects } = demand;
+    const hasHistory = (lossesMax ?? suspects) !== undefined;
     const assignments: Assignment[] = [];
     let bytes = 0;
     for (let last = names === null ? this.#lastQueue : ''; assignments.length < count; ) {
-      const queue = this.#nextQueue(names, last, skipped);
+      const tierMax = tierMaxOf(suspects);
+      const queue = this.#nextQueue(names, last, skipped, tierMax);
       if (queue === undefined || (queue.hasLimit && assignments.length >= idle)) break;
-      const job = this.index.at(queue.next(skipped));
+      const job = this.index.at(queue.waiting.first(skipped, tierMax));
       if (lossesMax !== undefined && job.losses > lossesMax) break;
       bytes += itemBytes + sizeOf(job.value);
       if (bytes > batchBytesMax && assignments.length > 0) break;
-      const ticket = this.#context.nextRevision();
       last = queue.name;
       if (names === null) this.#lastQueue = last;
-      this.#hold([ticket, job.number, queue.name, worker]);
-      if (queue.settings.rateLimit[0] > 0) queue.addStarts(this.nowMs, 1);
-      this.#set({ ...job, state: 'running', attempts: job.attempts + 1 });
-      const assignment = [
-        ticket,
-        0,
-        1,
-        job.terms[termAt.module],
-        job.value,
-        0,
-        job.terms[termAt.attemptTimeoutMs],
-      ] as const;
-      const plain: Assignment = this.#context.version >= 4 ? [...assignment, job.id] : assignment;
-      assignments.push(lossesMax === undefined ? plain : withHistory(plain, job.losses, job.trace));
+      if (suspects !== undefined && job.losses >= lossesOf.suspect) suspects -= 1;
+      const plain = this.#assign(job, queue, lease);
+      assignments.push(hasHistory ? withHistory(plain, job.losses, job.trace) : plain);
     }
     return assignments;
   }
 
-  /** Of the job that `take` would meet first; 0 if there is none. */
-  nextLosses(names: readonly string[] | null, skipped: readonly string[]): number {
-    const queue = this.#nextQueue(names, names === null ? this.#lastQueue : '', skipped);
-    return queue === undefined ? 0 : this.index.at(queue.next(skipped)).losses;
+  /** Takes a job out of its turn. Undefined if it is none of this table's. */
+  takeOne(worker: number, key: TaskKey): Assignment | undefined {
+    if (!this.index.byNumber.has(key.job)) return undefined;
+    const job = this.index.at(key.job);
+    const plain = this.#assign(job, this.index.queue(job.terms[termAt.queue]), worker);
+    return withHistory(plain, job.losses, job.trace);
+  }
+
+  /** The first job of this tier, or the one with this key, if only its losses keep the worker from taking it. */
+  findSuspect({ queues, skipped }: Selection, tier: Tier, key?: TaskKey): WaitingTask | undefined {
+    const isServed = (name: string): boolean => this.#open.has(name) && (queues?.includes(name) ?? true);
+    const fits = (number: number | undefined): WaitingTask | undefined => {
+      if (number === undefined || !this.index.byNumber.has(number)) return undefined;
+      const { id, state, losses, terms } = this.index.at(number);
+      const module = terms[termAt.module];
+      const waits = state === 'waiting' && tierOf(losses) === tier;
+      return waits && isServed(terms[termAt.queue]) && !skipped.includes(module)
+        ? { job: number, index: 0, module, id, losses }
+        : undefined;
+    };
+    if (this.index.queuesWithSuspects.size === 0) return undefined;
+    if (key !== undefined) return fits(key.job);
+    for (const [, queue] of this.index.queuesWithSuspects) {
+      const found = fits(queue.waiting.first(skipped, tier, tier));
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  /** Of the job that `workApart` would meet first; 0 if there is none. */
+  nextLosses({ queues, skipped }: Selection): number {
+    const queue = this.#nextQueue(queues, queues === null ? this.#lastQueue : '', skipped, tiers.rival);
+    return queue === undefined ? 0 : this.index.at(queue.waiting.first(skipped, tiers.rival)).losses;
   }
 
   /** Includes those of cancelled jobs, whose code may still run. */
   *attempts(): Generator<RunningTask> {
     for (const [, [, job, , worker]] of this.#attempts)
-      yield { worker, losses: job === 0 ? 0 : this.index.at(job).losses };
+      yield { job, index: 0, worker, losses: job === 0 ? 0 : this.index.at(job).losses };
   }
 
   get openQueues(): NamedQueue[] {
@@ -279,7 +319,7 @@ export class QueueTable {
   loadFailureOf({ state, terms }: QueuedJob): FinalFailure | undefined {
     if (state !== 'waiting' || this.#context.version < 4) return undefined;
     const { failure } = this.index.at(
-      this.index.queues.get(terms[termAt.queue])?.nextOf(terms[termAt.module]),
+      this.index.queues.get(terms[termAt.queue])?.waiting.firstOf(terms[termAt.module]),
     );
     return failure?.[1].isOfWorker === true ? failure : undefined;
   }
@@ -430,23 +470,32 @@ export class QueueTable {
     return refusal('ERR_OVERLOADED', `too many queues are in use (the limit is ${queuesMax})`, { queuesMax });
   }
 
-  /** The first open queue after the one that had the last turn. */
+  /** The first open queue with a job for the worker, after the one that had the last turn. */
   #nextQueue(
     names: readonly string[] | null,
     last: string,
     skipped: readonly string[],
+    tierMax: Tier,
   ): NamedQueue | undefined {
     const open = this.#open;
-    if (skipped.length > 0) {
-      const inTurn =
-        names === null
-          ? [...open.range(`${last}\0`), ...open].map(([name]) => name)
-          : turnsAfter(names, last);
-      return open.get(inTurn.find((name) => open.get(name)?.next(skipped) !== undefined) ?? '');
-    }
-    if (names !== null) return open.get(turnsAfter(names, last).find((name) => open.has(name)) ?? '');
-    const [following] = open.size > 1 ? open.range(`${last}\0`) : [];
-    return (following ?? open.first())?.[1];
+    const takesAll = skipped.length === 0 && this.index.queuesWithSuspects.size === 0;
+    const hasJob = (queue: NamedQueue | undefined): boolean =>
+      queue !== undefined && (takesAll || queue.waiting.first(skipped, tierMax) !== undefined);
+    if (names !== null) return open.get(turnsAfter(names, last).find((name) => hasJob(open.get(name))) ?? '');
+    if (takesAll && open.size <= 1) return open.first()?.[1];
+    for (const from of [`${last}\0`, ''])
+      for (const [, queue] of open.range(from)) if (hasJob(queue)) return queue;
+    return undefined;
+  }
+
+  #assign(job: QueuedJob, queue: NamedQueue, worker: number): Assignment {
+    const ticket = this.#context.nextRevision();
+    this.#hold([ticket, job.number, queue.name, worker]);
+    if (queue.settings.rateLimit[0] > 0) queue.addStarts(this.nowMs, 1);
+    this.#set({ ...job, state: 'running', attempts: job.attempts + 1 });
+    const { [termAt.module]: module, [termAt.attemptTimeoutMs]: timeoutMs } = job.terms;
+    const assignment = [ticket, 0, 1, module, job.value, 0, timeoutMs] as const;
+    return this.#context.version >= 4 ? [...assignment, job.id] : assignment;
   }
 
   #hold(attempt: HeldAttempt): void {

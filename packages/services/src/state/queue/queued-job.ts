@@ -144,7 +144,8 @@ export function viewOf(job: QueuedJob): JobView {
   const finishedAtMs = isFinished(job) ? job.atMs : null;
   const { [termAt.queue]: queue, [termAt.module]: module } = terms;
   const view = { id, queue, module, state, attempts, progress, result, failure, enqueuedAtMs, finishedAtMs };
-  return state === 'delayed' ? { ...view, dueAtMs: job.atMs } : view;
+  const { losses } = job;
+  return { ...view, ...(losses > 0 && { losses }), ...(state === 'delayed' && { dueAtMs: job.atMs }) };
 }
 
 export function* rowsOf(jobs: Iterable<readonly [number, QueuedJob]>): Generator<QueuedJobRow> {

@@ -21,6 +21,8 @@ export function viewOfRunJob(id: string, job: Job): JobView {
     enqueuedAtMs: job.record?.openedAtMs ?? 0,
     finishedAtMs: task === undefined ? (job.record?.finishedAtMs ?? 0) : null,
   };
+  const losses = (task ?? job.record)?.losses ?? 0;
+  if (losses > 0) view = { ...view, losses };
   for (const event of job.events.values()) {
     if (event[2] === 'progress') view = { ...view, progress: [event[3]] };
     else if (event[2] === 'result') view = { ...view, state: 'completed', result: event[3] };
