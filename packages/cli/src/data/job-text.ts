@@ -34,6 +34,7 @@ export function jobFields(job: JobInfo): Field[] {
     Input: input === undefined ? undefined : shortened(typedJson(input)),
     State: state,
     Attempts: `${job.attempts}`,
+    Losses: job.losses ? `${job.losses} (attempts whose worker was lost)` : undefined,
     Enqueued: dateText(job.enqueuedAtMs),
     Due: dateText(job.dueAtMs),
     Finished: dateText(job.finishedAtMs),

@@ -2,6 +2,7 @@
 import { inspect, types } from 'node:util';
 import { CodedError, encodableText, hasCode, messageOf } from '@quorate/core';
 import { type Failure, failureOf, type Outcome } from '../format/job-messages.ts';
+import type { JobState } from '../format/queue-messages.ts';
 import { withRelativePaths } from './module-path.ts';
 import { isNonRetryable } from './task.ts';
 
@@ -65,16 +66,20 @@ export function failureOfThrown(thrown: unknown): Failure {
   }
 }
 
-/** The error for the caller of a task that has failed for the last time. */
+/** The error for the caller of a task. @param state only a job that has ended with this failure is said to have failed */
 export function taskErrorOf(
   type: 'fail' | 'invalid',
   failure: Failure,
   task: { readonly module: string; readonly index: number; readonly attempts: number },
+  state: JobState = 'failed',
 ): CodedError {
   const { module, attempts } = task;
   if (type === 'invalid' && failure.isOfTask !== true)
     return new CodedError('ERR_MODULE_INVALID', failure.message, { module });
-  const line = `${module} has failed after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}: ${failure.message}`;
+  let fate = `has failed after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`;
+  if (state !== 'failed')
+    fate = `${state === 'cancelled' ? 'was cancelled' : 'is being retried'} after an error`;
+  const line = `${module} ${fate}: ${failure.message}`;
   return new CodedError('ERR_TASK_FAILED', line, { ...task }, { cause: thrownErrorOf(failure) });
 }
 

@@ -47,7 +47,7 @@ export async function jobsPage(source: PageSource, parameters: URLSearchParams):
         job.id,
         job.queue,
         job.state,
-        whole(job.attempts),
+        attemptsOf(job),
         timeText(job.enqueuedAtMs || undefined),
         outcomeOf(job),
       ],
@@ -76,15 +76,7 @@ export async function awaitedJobsTable(
     const job = (await listings.job(id).catch(messageOf)) ?? notQueuedText;
     if (typeof job === 'string') return { cells: [id, '', 'unknown', '', '', reply, shortened(job)] };
     return {
-      cells: [
-        id,
-        job.module ?? '',
-        job.state,
-        whole(job.attempts),
-        timeText(job.dueAtMs),
-        reply,
-        outcomeOf(job),
-      ],
+      cells: [id, job.module ?? '', job.state, attemptsOf(job), timeText(job.dueAtMs), reply, outcomeOf(job)],
       links: { 0: { view: 'jobs', id } },
       buttons: canWrite ? jobButtons(job) : [],
     };
@@ -115,6 +107,10 @@ async function jobTable({ cluster, listings }: PageSource, id: string): Promise<
       links: { 1: { view: 'actors', definition: actor.name, id: actor.id } },
     });
   return { title: shortened(`Job ${id}`), columns: [{ name: 'Field' }, code('Value')], rows };
+}
+
+function attemptsOf({ attempts, losses }: JobInfo): string {
+  return losses ? `${whole(attempts)} (${whole(losses)} lost)` : whole(attempts);
 }
 
 function outcomeOf({ state, result, error }: JobInfo): string {

@@ -411,9 +411,10 @@ export function infoOf<Out>(view: JobView): JobInfo<Out> {
     input: view.input,
     dueAtMs: view.dueAtMs,
     attempts,
+    losses: view.losses ?? 0,
     progress: progress[0],
     result: state === 'completed' ? view.result : undefined,
-    error: failure === null ? undefined : taskErrorOf(...failure, { module, index: 0, attempts }),
+    error: failure === null ? undefined : taskErrorOf(...failure, { module, index: 0, attempts }, state),
     enqueuedAtMs,
     finishedAtMs: view.finishedAtMs ?? undefined,
   };

@@ -101,13 +101,19 @@ export interface JobInfo<Out = unknown> {
   readonly dueAtMs?: number | undefined;
   /** How many attempts have begun. One that its worker handed back does not count. */
   readonly attempts: number;
+  /**
+   * How many attempts ended because their worker was lost, since the latest {@link Jobs.retry}. From two on, the job may be
+   * held back as a possible cause.
+   */
+  readonly losses?: number;
   /** The latest value that the task has passed to {@link TaskContext.progress}. */
   readonly progress: unknown;
   /** Set if the job has completed. */
   readonly result: Out | undefined;
   /**
-   * The error of the latest attempt that failed, as {@link Jobs.wait} throws it. A completed job has none. A job that
-   * waits because a worker could not load its module has `ERR_MODULE_INVALID`.
+   * The error of the latest attempt that failed, as {@link Jobs.wait} throws it. Only `state` tells whether the job
+   * itself has failed. A completed job has none. A job that waits because a worker could not load its module has
+   * `ERR_MODULE_INVALID`.
    */
   readonly error: CodedError | undefined;
   /** In milliseconds since 1970. It is 0 for a job that `run` created in a release without queues. */
