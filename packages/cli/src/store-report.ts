@@ -13,13 +13,19 @@ import { bytesText, field, table } from './layout.ts';
 
 export async function reportOnStore(
   storage: StoreOptions,
-  options: { readonly verifies: boolean; readonly timeoutMs?: number; readonly signal?: AbortSignal },
+  options: {
+    readonly verifies: boolean;
+    readonly checksRows: boolean;
+    readonly timeoutMs?: number;
+    readonly signal?: AbortSignal;
+  },
 ): Promise<PrefixReport> {
-  const { verifies, timeoutMs = delayMsMax, signal } = options;
+  const { verifies, checksRows, timeoutMs = delayMsMax, signal } = options;
   const { engine, name, endpoints, prefix } = placeOf(storage);
   const store = await platformOf(undefined).openStore(storage, { access: 'read' });
   if (signal !== undefined) whenAborted(signal, () => void store.close());
-  const report = inspectPrefix({ store, engine, prefix, clock: systemClock, verifies });
+  const rowsSchema = checksRows && 'postgres' in storage ? storage.postgres.schema : undefined;
+  const report = inspectPrefix({ store, engine, prefix, clock: systemClock, verifies, rowsSchema });
   const late = (): never => {
     const line = `${name} at ${endpoints.join(', ')} did not answer within ${timeoutMs} ms`;
     throw new CodedError('ERR_NO_QUORUM', line, { endpoints });
@@ -29,7 +35,18 @@ export async function reportOnStore(
 
 /** @param more lines for the end of the summary */
 export function storeReportLines(
-  { kind, prefix, clusterId, state, actors, instances, groups, problems, lastBreak }: PrefixReport,
+  {
+    kind,
+    prefix,
+    clusterId,
+    state,
+    actors,
+    instances,
+    groups,
+    problems,
+    warnings = [],
+    lastBreak,
+  }: PrefixReport,
   more: readonly string[] = [],
 ): string[] {
   const instanceRows = instances.map(({ name, release = '0.1.0', versions }) => [
@@ -54,7 +71,8 @@ export function storeReportLines(
     ...(instances.length === 0 ? [] : ['', ...table([['instance', 'versions', 'quorate'], ...instanceRows])]),
     '',
     ...table([['group', 'records', 'in snapshot', 'snapshot size'], ...groupRows]),
-    ...(problems.length === 0 ? [] : ['']),
+    ...(problems.length + warnings.length === 0 ? [] : ['']),
     ...problems.flatMap((problem) => field('Problem', problem)),
+    ...warnings.flatMap((warning) => field('Warning', warning)),
   ];
 }

@@ -11,7 +11,8 @@ const help = `
 Reads all logs and snapshots, or a whole backup, and verifies their checksums.
 The command takes no lock and changes nothing, so you can run it while the
 cluster is running. In a data directory it does not read the blocks of files,
-which "quorate files check" verifies.
+which "quorate files check" verifies. Of actors in rows, it checks that their
+tables are complete and belong together, but reads no actor.
 
 Exit code:
   0  the data that was read is intact
@@ -49,10 +50,10 @@ async function inspect(directory: string | undefined, flags: StoredFlags): Promi
 
 async function inspectStore(store: StoreOptions, flags: OutputFlags): Promise<void> {
   const { reportOnStore, storeReportLines } = await import('../store-report.ts');
-  const report = await reportOnStore(store, { verifies: true });
+  const report = await reportOnStore(store, { verifies: true, checksRows: true });
   const isIntact = report.problems.length === 0;
   const verdict = report.actors
-    ? 'No damage found in the log. The rows of actors were not read.'
+    ? 'No damage found in the log or the tables. The rows of actors were not read.'
     : 'No damage found.';
   print(flags, report, [...storeReportLines(report), ...(isIntact ? ['', verdict] : [])]);
   if (!isIntact) process.exitCode = 1;

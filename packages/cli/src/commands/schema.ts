@@ -1,11 +1,16 @@
-/** `quorate schema`: prints the SQL that the first start on PostgreSQL runs. */
+/** `quorate schema`: prints the SQL that an instance on PostgreSQL runs at the first start, and after an update. */
 import type { Command } from 'commander';
 
 const help = `
 Use it if the app's role may not create tables. Run the output as a role that
 may, and grant the app's role USAGE on the schema, and SELECT, INSERT, UPDATE
 and DELETE on its tables. A role that runs pg_dump also needs SELECT on its
-sequences. Running the output again changes nothing.
+sequences.
+
+After an update of Quorate, run the new output as the owner of the routines. It
+replaces those of an earlier release, also while the app runs, and keeps their
+grants. It changes no existing table, and no routine of this or a later release.
+An app whose role owns the routines replaces them by itself.
 
 The output includes the tables for storage.postgres.actors: 'rows'. To add them
 to a schema that is in use, run it there, and repeat the grants.
@@ -15,13 +20,14 @@ For the role shop:
   GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA quorate TO shop;
   GRANT SELECT ON ALL SEQUENCES IN SCHEMA quorate TO shop;
 
-Example:
-  quorate schema > quorate.sql`;
+Examples:
+  quorate schema > quorate.sql
+  quorate schema | psql --set ON_ERROR_STOP=1 "$OWNER_URL"`;
 
 export function addSchema(program: Command): void {
   program
     .command('schema')
-    .description("Print the SQL that creates Quorate's tables in PostgreSQL.")
+    .description("Print the SQL that creates or updates Quorate's schema in PostgreSQL.")
     .argument('[name]', 'the option storage.postgres.schema', 'quorate')
     .addHelpText('after', help)
     .action(async (name: string) => {

@@ -22,7 +22,8 @@ member has yet to apply in all groups, if it needs more than a moment for them.
 
 On etcd or PostgreSQL, it shows the prefix and the running instances. "Break" is
 the time at which PostgreSQL was last found to have lost writes, or may have.
-A prefix that is closed, or an etcd whose quota is exceeded, is not ok.
+It is not ok if the prefix is closed, if tables of actors in rows are damaged,
+or if etcd's quota is exceeded.
 
 Exit code:
   0  the health is ok
@@ -110,7 +111,12 @@ function clientsOf(nodes: readonly NodeMetrics[]): { readonly clients?: Clients 
 
 async function statusOnStore({ store }: StoreData, limits: Limits): Promise<Status> {
   const { reportOnStore, storeReportLines } = await import('../store-report.ts');
-  const report = await reportOnStore(store, { verifies: false, timeoutMs: storeMsMax, ...limits });
+  const report = await reportOnStore(store, {
+    verifies: false,
+    checksRows: true,
+    timeoutMs: storeMsMax,
+    ...limits,
+  });
   const told = report.instances.map(({ formatsInUse }) => formatsInUse);
   const rollbackTo = await rollbackOf(told, Boolean(report.actors));
   return {

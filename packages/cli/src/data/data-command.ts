@@ -89,7 +89,7 @@ async function targetIn(path: string) {
   if (store === undefined) return connectOptionsOf(file, process.env);
   // A mistyped schema or prefix must not add tables or rows to the app's database, so the data has to exist.
   if ('postgres' in store)
-    await (await import('../store-report.ts')).reportOnStore(store, { verifies: false });
+    await (await import('../store-report.ts')).reportOnStore(store, { verifies: false, checksRows: false });
   return startOptionsOf(file, process.env);
 }
 

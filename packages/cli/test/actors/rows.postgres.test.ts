@@ -40,7 +40,7 @@ async function runApp(server: RealPostgres, postgres: { url: string; actors: 'ro
   }, patient);
 }
 
-test('they show definitions, actors, entries, messages and jobs, and drop messages', async () => {
+test('they show definitions, actors, entries, messages, jobs and damage, and drop messages', async () => {
   await using server = await RealPostgres.start('fsync=off');
   const postgres = { url: server.url, actors: 'rows' } as const;
   const { job, numbers } = await runApp(server, postgres);
@@ -48,6 +48,11 @@ test('they show definitions, actors, entries, messages and jobs, and drop messag
     `INSERT INTO quorate.actor_states SELECT version, tag, revision, kind, migrations, ('p' || n)::bytea, timers, state
       FROM quorate.actor_states, generate_series(1, 1999) n WHERE id = 'o1'`,
     'ANALYZE quorate.actor_states',
+    // The routines now pass for those of an earlier release, which no command may replace.
+    `DO $do$ BEGIN
+      EXECUTE regexp_replace(pg_get_functiondef('quorate.actor_exchange_1'::regproc), '-- Revision [0-9]+', '');
+      EXECUTE replace(pg_get_functiondef('quorate.actor_check_1'::regproc), '''revision''', '''other''');
+    END $do$`,
   );
   const folder = new Folder();
   folder.write('quorate.json', { storage: { postgres } });
@@ -89,4 +94,17 @@ test('they show definitions, actors, entries, messages and jobs, and drop messag
   expect(await view.perform({ name: 'drop', target: 'till', value: `${numbers[1]}` })).toMatch(/^200 /);
   expect((await page('actors'))[0]).toContainEqual(['till', '1', '1', '0', '0', '0']);
   expect(await view.run.end('SIGTERM')).toMatchObject({ code: 0 });
+  expect(await shown('status')).toMatch(/Warning +the routines .* are those of an earlier\s+release/);
+
+  for (const [damage, line, problem] of [
+    ['TRUNCATE quorate.actor_keys', 'status', /Problem +the rows of actor_keys are missing/],
+    ['DROP TABLE quorate.actor_kinds', 'inspect', /Problem +the schema "quorate" lacks actor_kinds/],
+    ['DROP FUNCTION quorate.actor_damage_1', 'status --json', /"problems": ?\[\s*".*actor_damage_1/],
+  ] as const) {
+    await server.sql(damage);
+    expect(await folder.call(`${line} --config quorate.json`)).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(problem),
+    });
+  }
 });

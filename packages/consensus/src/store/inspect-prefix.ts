@@ -25,7 +25,7 @@ export interface PrefixReport {
   readonly prefix: string;
   readonly clusterId: string;
   readonly state: Identity['state'];
-  /** Set if actors without `version` are rows, which this report does not cover. */
+  /** Set if actors without `version` are rows. The report covers only the state of their tables. */
   readonly actors?: 'rows';
   /** `versions` are those of the state machine of group 0. */
   readonly instances: readonly {
@@ -38,6 +38,8 @@ export interface PrefixReport {
   /** The names of groups are in the state of group 0, which is not loaded. */
   readonly groups: readonly StoredGroup[];
   readonly problems: readonly string[];
+  /** Absent if there are none. */
+  readonly warnings?: readonly string[];
   /** Absent if there was none. */
   readonly lastBreak?: Break | undefined;
 }
@@ -51,18 +53,22 @@ interface StoredGroup {
 }
 
 export interface InspectParts {
-  readonly store: StoreRequests & Pick<Store, 'freeze'>;
+  readonly store: StoreRequests & Pick<Store, 'freeze' | 'select'>;
   readonly engine: Engine;
   readonly prefix: string;
   readonly clock: Clock;
   /** Whether to read all snapshots and the records that a start needs. */
   readonly verifies: boolean;
+  /** The schema in PostgreSQL, if the tables of actors in rows are to be checked. */
+  readonly rowsSchema?: string | undefined;
 }
 
 /** @throws CodedError ERR_NOT_FOUND, ERR_FOREIGN_DATA; the errors of the store */
 export async function inspectPrefix(parts: InspectParts): Promise<PrefixReport> {
   const { prefix, clock, verifies } = parts;
   const keys = keysOf(prefix);
+  // This precedes the snapshot, in which a failure could not be retried.
+  const rows = await findingsInRows(parts, keys);
   const read = () => parts.store.transact([], [{ get: keys.id }]);
   const revision = (await freeze(parts.store, clock)) ?? (await retrying(clock, read)).revision;
   const store = frozenAt(parts.store, revision, clock);
@@ -110,9 +116,19 @@ export async function inspectPrefix(parts: InspectParts): Promise<PrefixReport> 
     ...(opened.identity.format === rowsFormat && { actors: 'rows' as const }),
     instances: await instancesIn(store, keys),
     groups,
-    problems,
+    problems: [...problems, ...(rows?.problems ?? [])],
+    ...(rows !== undefined && rows.warnings.length > 0 && { warnings: rows.warnings }),
     ...(opened.breaks.length > 0 && { lastBreak: opened.breaks.at(-1) }),
   };
+}
+
+async function findingsInRows({ store, clock, rowsSchema }: InspectParts, keys: Keys) {
+  if (rowsSchema === undefined) return undefined;
+  return retrying(clock, async () => {
+    const { identity } = await openPrefix(store, keys);
+    if (identity.format !== rowsFormat) return undefined;
+    return (await import('./inspect-rows.ts')).inspectRows(store, rowsSchema, identity.id);
+  });
 }
 
 /** During etcd's alarm even a write whose guard cannot hold is rejected. A user that may only read cannot tell. */
