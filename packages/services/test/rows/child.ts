@@ -11,8 +11,14 @@ export class Child implements AsyncDisposable {
   readonly #waiting = new Map<number, (value: unknown, error?: object) => void>();
   #requests = 0;
 
-  constructor(postgres: object, module: URL, env: NodeJS.ProcessEnv = {}) {
-    this.#process = fork(new URL('./modules/instance.mjs', import.meta.url), {
+  /** @param folder this one, or the same in the build of another release */
+  constructor(
+    postgres: object,
+    module: URL,
+    env: NodeJS.ProcessEnv = {},
+    folder = new URL('./', import.meta.url),
+  ) {
+    this.#process = fork(new URL('./modules/instance.mjs', folder), {
       execArgv: [],
       env,
       serialization: 'advanced',

@@ -1,11 +1,13 @@
 /** Paced calls, reads and sagas at three instances, while a seed chooses what happens to them and to the database. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 import { type Random, seededRandom } from '@quorate/core';
 import type { Address } from '../../../../consensus/test/platform/stores/postgres/address.ts';
 import { Child } from '../child.ts';
 import { coresUsed } from '../cpu-time.ts';
 import {
   breaksIn,
+  eventually,
   makeSynchronous,
   onRows,
   patient,
@@ -34,9 +36,12 @@ export interface AuditPlan {
   readonly faults: readonly Fault[];
   /** SQL that plants a bug. */
   readonly plant?: string;
+  /** The build of another release, which the instances run at first. */
+  readonly release?: string;
+  /** Runs under the load, before the faults. */
+  prelude?(run: Pick<Audit, 'primary' | 'relaunch'>): Promise<void>;
 }
 
-const appModule = new URL('./app.mjs', import.meta.url);
 const [instances, callers, pauseMsMax, orderPauseMsMax] = [3, 2, 500, 2_000];
 const coresMax = 0.45;
 /** The actors change, so that their lists stay short. */
@@ -57,6 +62,9 @@ class Audit {
   readonly #address: Address;
   readonly #causes = new Map<string, Cause>();
   readonly #children: Child[] = [];
+  readonly #releases: (string | undefined)[] = [];
+  /** Those that have acknowledged a call since the last {@link relaunch}. */
+  readonly #serving = new Set<Child>();
   #standby: RealPostgres | undefined;
   #tokens = 0;
   #isResting = false;
@@ -72,10 +80,28 @@ class Audit {
     await makeSynchronous(this.primary);
   }
 
-  async launch(at: number): Promise<void> {
-    const child = this.#site.own(new Child(onRows(this.#address), appModule));
+  /** @param release the folder of its build, or undefined for this one */
+  async launch(at: number, release: string | undefined): Promise<void> {
+    const folder = release
+      ? pathToFileURL(`${release}/packages/services/test/rows/`)
+      : new URL('../', import.meta.url);
+    const child = this.#site.own(
+      new Child(onRows(this.#address), new URL('./audit/app.mjs', folder), {}, folder),
+    );
     await child.ready;
     this.#children[at] = child;
+    this.#releases[at] = release;
+  }
+
+  /** Kills an instance, starts another, and waits until each has served the load. */
+  async relaunch(at: number, release: string | undefined): Promise<void> {
+    await this.#children[at]?.[Symbol.asyncDispose]();
+    await this.launch(at, release);
+    this.#serving.clear();
+    await eventually(async () => {
+      if (!this.#children.every((child) => this.#serving.has(child)))
+        throw new Error('an instance serves no call');
+    });
   }
 
   /** Two operations on one actor begin together, so that a light load has conflicts too. */
@@ -113,7 +139,7 @@ class Audit {
     if (fault === 'kill') {
       await child[Symbol.asyncDispose]();
       await this.#checkWakes();
-      await this.launch(at);
+      await this.launch(at, this.#releases[at]);
     } else if (fault === 'freeze') {
       child.signal('SIGSTOP');
       await sleep(random.below(random.chance(0.2) ? 12_000 : 3_000));
@@ -183,7 +209,9 @@ class Audit {
     };
     for (let isDone = false; !isDone; ) {
       try {
-        const length = await this.#any(random).ask<number>('call', id, options, 'add', token);
+        const child = this.#any(random);
+        const length = await child.ask<number>('call', id, options, 'add', token);
+        this.#serving.add(child);
         this.#record(id, { kind: 'add', outcome: 'acknowledged', token, length, beganAtMs });
         isDone = !hasKey || random.chance(0.8);
       } catch (error) {
@@ -241,6 +269,8 @@ export async function audit({
   seconds,
   faults,
   plant,
+  release,
+  prelude,
 }: AuditPlan): Promise<Pick<Audit, 'violations' | 'counts' | 'version'>> {
   await using site = new Site();
   const random = seededRandom(seed);
@@ -249,7 +279,7 @@ export async function audit({
   const run = new Audit(site, first, await site.address(first));
   run.version = await first.sql('SHOW server_version');
   if (faults.includes('promote')) await run.addStandby();
-  await times(instances, (at) => run.launch(at));
+  await times(instances, (at) => run.launch(at, release));
   if (plant !== undefined) await first.sql(plant);
   const load = Promise.all([
     times(callers, (at) => run.keepCalling(random.fork(`caller ${at}`))),
@@ -257,6 +287,7 @@ export async function audit({
   ]);
   const endMs = performance.now() + 1_000 * seconds;
   try {
+    await prelude?.(run);
     do {
       for (const left = [...faults]; left.length > 0; await run.rest(endMs))
         await run.inflict(left.splice(random.below(left.length), 1)[0] as Fault, random);
