@@ -98,6 +98,22 @@ test('a reload lets calls and tasks in flight finish, and reloads tasks on the e
   expect(results).toEqual(['Hello, Ann!', closed, closed, 'Hi, Ann!']);
 });
 
+test('a start waits for the former server to release the directory', async () => {
+  const app = roomApp();
+  const former = startDevelopment(app, `storage: { directory: 'data' }`);
+  expect(await former.run(bumpAndGreet)).toEqual([1, 'Hello, Ann!']);
+  const next = startDevelopment(app, `storage: { directory: 'data' }`);
+  await next.run(`
+    const { Cluster } = await import('quorate');
+    const { start } = Cluster;
+    await new Promise((rejected) => {
+      Cluster.start = (options) => start(options).finally(rejected);
+      globalThis.opening = quorate.open();
+    });`);
+  await former.run('await quorate.close();');
+  expect(await next.run(`return (await opening).actors.room.get('a');`)).toMatchObject({ count: 1 });
+});
+
 test('a guest of a shared directory warns that the code of the owner applies', async () => {
   const app = roomApp();
   const options = `storage: { directory: 'data', shared: true }`;

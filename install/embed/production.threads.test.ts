@@ -146,7 +146,10 @@ test('a build that is missing, out of date or out of place is rejected, and the 
   await expect(open()).rejects.toMatchObject(invalid('is a development build'));
   await buildModules();
   await expect(open('actors: { greet: {} }')).rejects.toMatchObject(invalid('created by defineDurableActor'));
-  await expect(open(`storage: { directory: '.quorate/data' }`)).rejects.toThrow('which builds replace');
+  await expect(open(`storage: { directory: '.quorate/data' }`)).rejects.toThrow('the next build deletes');
+  await expect(open(`storage: { directory: '.next/standalone/data' }`)).rejects.toThrow(
+    `an absolute path outside of ${app.folder}/.next,`,
+  );
   await expect(open('actor: {}')).rejects.toThrow('unknown option actor; allowed: actors, tasks');
   await expect(open('storage: { postgres: undefined }')).rejects.toMatchObject({
     code: 'ERR_OPTION_INVALID',

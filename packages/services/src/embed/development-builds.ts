@@ -1,6 +1,5 @@
 /** Builds the folder again whenever a file that the last build has read was edited. */
 import { existsSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { systemClock } from '@quorate/core';
 import { build, type CheckedBuildOptions } from './build/build-modules.ts';
 import { modulesIn } from './build/source-folder.ts';
@@ -8,8 +7,6 @@ import { BuiltModules } from './built-modules.ts';
 
 /** The times of files come from a coarser clock than that of the process. */
 const fileTimeLagMs = 50;
-/** They decide how imports are resolved. */
-const configurations = ['tsconfig.json', 'jsconfig.json', 'package.json'];
 
 interface LastBuild {
   readonly modules: BuiltModules;
@@ -27,9 +24,8 @@ export class DevelopmentBuilds {
     if (last !== undefined && existsSync(last.modules.output) && last.stamp === stampOf(options, last.inputs))
       return last.modules;
     const startedAtMs = systemClock.wallMs();
-    const { output, manifest, inputs: sources, warnings } = await build(options, true);
+    const { output, manifest, inputs, warnings } = await build(options, true);
     for (const warning of warnings) warn(warning);
-    const inputs = [...sources, ...configurations.map((name) => resolve(name))];
     const stamp = stampOf(options, inputs);
     const isSettled =
       [...modulesIn(options.folder).keys()].join() === manifest.modules.join() &&

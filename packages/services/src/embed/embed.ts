@@ -1,5 +1,5 @@
 /** `embed`: one cluster for each storage, however often and in however many bundles the app's module is evaluated. */
-import { checkOptions, timeoutMsOf } from '@quorate/consensus/internal';
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import type { DurableActorDefinition } from '../actors/handlers.ts';
 import { drainMsOf } from '../jobs/jobs.ts';
 import type { TaskDefinition } from '../jobs/task.ts';
@@ -7,14 +7,14 @@ import {
   type Embedded,
   type EmbeddedApp,
   type EmbedOptions,
-  type Settings,
   settingsOf,
 } from './embed-options.ts';
 import { EmbeddedCluster } from './embedded-cluster.ts';
+import { storageKeyOf } from './storage.ts';
 
 interface Registry {
   evaluations: number;
-  /** By {@link keyOf}. */
+  /** By {@link storageKeyOf}. */
   readonly clusters: Map<string, EmbeddedCluster>;
 }
 
@@ -54,7 +54,7 @@ export function embed<
   let key: string | undefined;
 
   function cluster(): EmbeddedCluster {
-    key ??= keyOf(settings);
+    key ??= storageKeyOf(settings.cluster);
     const known = clusters.get(key) ?? new EmbeddedCluster();
     clusters.set(key, known);
     return known;
@@ -75,15 +75,4 @@ export function embed<
       await known.close(drainMs);
     },
   };
-}
-
-/** Tells which data the options lead to. @throws CodedError ERR_OPTION_INVALID */
-function keyOf({ cluster }: Settings): string {
-  const { storage, store } = checkOptions(cluster);
-  if (store === undefined) return storage === 'memory' ? storage : storage.directory;
-  return JSON.stringify(
-    'etcd' in store
-      ? [store.etcd.endpoints.toSorted(), store.etcd.prefix]
-      : [store.postgres.url, store.postgres.schema, store.postgres.prefix],
-  );
 }

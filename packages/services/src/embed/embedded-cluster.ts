@@ -1,42 +1,47 @@
 /** Starts, reloads and closes the cluster of one storage, one step at a time. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { CodedError } from '@quorate/core';
 import { Turns, warnOnce } from '@quorate/core/internal';
+import { loadCode } from './app-code.ts';
 import { BuiltModules } from './built-modules.ts';
 import { DevelopmentBuilds } from './development-builds.ts';
 import { type EmbeddedApp, moduleKinds, type Settings } from './embed-options.ts';
-import { loadCode, startApp, stopApp } from './running-app.ts';
+import { RunningApp } from './running-app.ts';
+import { TemporaryDirectory } from './storage.ts';
 
 /** A reload delays a request, so a longer task is aborted and runs again with the new code. */
 const reloadDrainMs = 2_000;
-
-interface Running {
-  readonly app: EmbeddedApp;
-  readonly settings: Settings;
-  readonly developmentId: string | undefined;
-}
 
 export class EmbeddedCluster {
   readonly #builds = new DevelopmentBuilds();
   readonly #closing = new AbortController();
   readonly #steps = new Turns(1);
+  /** The step that a call of `open` can share. Otherwise many requests would wait for as many failing starts. */
+  #opening: Promise<readonly [EmbeddedApp, Settings]> | undefined;
   #closed: Promise<void> | undefined;
-  #running: Running | undefined;
+  #running: RunningApp | undefined;
+  #hasOpened = false;
   /** A bundle that was evaluated before an edit of the options must not bring the former ones back. */
   #newest: { readonly settings: Settings; readonly evaluation: number } | undefined;
-  /** Takes the place of `'memory'`, so that the data outlasts a reload. */
-  #temporary: { readonly directory: string; readonly remove: () => void } | undefined;
+  #temporary: TemporaryDirectory | undefined;
 
   /** @param evaluation counts the calls of `embed` in this process */
   async open(settings: Settings, evaluation: number): Promise<EmbeddedApp> {
-    this.#closing.signal.throwIfAborted();
+    const { signal } = this.#closing;
+    signal.throwIfAborted();
     if (evaluation > (this.#newest?.evaluation ?? 0)) this.#newest = { settings, evaluation };
-    const running = await this.#steps.run(() => this.#current(this.#newest?.settings ?? settings));
-    this.#closing.signal.throwIfAborted();
-    requireSameModules(settings, running.settings);
-    return running.app;
+    this.#opening ??= this.#steps.run(async () => {
+      // This lets the assignment above happen first.
+      await undefined;
+      const newest = this.#newest?.settings ?? settings;
+      // A later call may follow an edit that this step does not see.
+      if (newest.reload) this.#opening = undefined;
+      return this.#openNow(newest).finally(() => {
+        if (!newest.reload) this.#opening = undefined;
+      });
+    });
+    const [app, running] = await this.#opening.finally(() => signal.throwIfAborted());
+    requireSameModules(settings, running);
+    return app;
   }
 
   close(drainMs: number | undefined): Promise<void> {
@@ -45,46 +50,42 @@ export class EmbeddedCluster {
     return this.#closed;
   }
 
-  async #current(settings: Settings): Promise<Running> {
-    const { signal } = this.#closing;
-    signal.throwIfAborted();
-    const running = this.#running?.app.cluster.stopped.aborted ? undefined : this.#running;
+  async #openNow(settings: Settings): Promise<readonly [EmbeddedApp, Settings]> {
+    const closing = this.#closing.signal;
+    closing.throwIfAborted();
+    // As in `Cluster.start`, the app's signal has no effect after the start.
+    const own = this.#hasOpened ? undefined : settings.cluster.signal;
+    const signal = own === undefined ? closing : AbortSignal.any([own, closing]);
+    const running = await this.#current(settings, signal);
+    const app = await running.open(signal);
+    this.#hasOpened = true;
+    return [app, running.settings];
+  }
+
+  async #current(settings: Settings, signal: AbortSignal): Promise<RunningApp> {
+    const running = this.#running?.cluster.stopped.aborted ? undefined : this.#running;
     if (running !== undefined && !(running.settings.reload && settings.reload)) return running;
     const modules = settings.reload
       ? await this.#builds.current(settings.build, warnOnce)
       : BuiltModules.find(settings.build.folder);
-    const { developmentId } = modules;
-    if (running && running.developmentId === developmentId && isSame(running.settings, settings))
+    if (running && running.code.developmentId === modules.developmentId && isSame(running.settings, settings))
       return running;
     // This comes before the stop, so that code which does not load leaves the former cluster running.
     const code = await loadCode(settings, modules);
     await this.#stop(reloadDrainMs);
-    const app = await startApp(this.#withLastingStorage(settings), code, signal);
-    this.#running = { app, settings, developmentId };
+    let { storage } = settings.cluster;
+    if (settings.reload && storage === 'memory') {
+      this.#temporary ??= new TemporaryDirectory();
+      storage = { directory: this.#temporary.path };
+    }
+    this.#running = await RunningApp.start(settings, code, { storage, signal });
     return this.#running;
   }
 
   async #stop(drainMs: number | undefined): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
-    if (running !== undefined) await stopApp(running.app, drainMs);
-  }
-
-  #withLastingStorage(settings: Settings): Settings {
-    if (!settings.reload || settings.cluster.storage !== 'memory') return settings;
-    if (this.#temporary === undefined) {
-      const directory = mkdtempSync(join(tmpdir(), 'quorate-embed-'));
-      const remove = (): void => {
-        process.off('exit', remove);
-        rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
-      };
-      process.on('exit', remove);
-      this.#temporary = { directory, remove };
-    }
-    return {
-      ...settings,
-      cluster: { ...settings.cluster, storage: { directory: this.#temporary.directory } },
-    };
+    await running?.stop(drainMs);
   }
 }
 

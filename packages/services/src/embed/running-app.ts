@@ -1,16 +1,12 @@
 /** One run of an embedded cluster and its services, on the code of one build. */
 import '../definitions.ts';
-import { resolve, sep } from 'node:path';
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
 import { environmentOf } from '@quorate/consensus/internal';
-import { hasCode, loadModule, moduleInvalid, optionInvalid } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
-import { handlersOf, isActorDefinition } from '../actors/definition.ts';
+import { hasCode, systemClock } from '@quorate/core';
+import { failureIn, pause } from '@quorate/core/internal';
 import { DurableActors, unfinishedCallsOf } from '../actors/durable-actors.ts';
-import type { DurableActorDefinition } from '../actors/handlers.ts';
 import { Jobs } from '../jobs/jobs.ts';
-import { loadingMsMax } from '../jobs/task-runner.ts';
-import { type BuiltModules, buildInvalid } from './built-modules.ts';
+import type { AppCode } from './app-code.ts';
 import type { EmbeddedApp, Settings } from './embed-options.ts';
 
 /** With the steps after it, a server still ends within five seconds. */
@@ -18,126 +14,109 @@ const lastCallsMsMax = 2_000;
 const lookAtCallsMs = 2;
 /** The aborted tasks get a second to clean up. Without a quorum, leases expire instead of being revoked. */
 const afterDrainMsMax = 1_500;
-const lateCodes = ['ERR_ASK_TIMEOUT', 'ERR_OUTCOME_UNKNOWN', 'ERR_NO_QUORUM'] as const;
+/** A development server may start its next thread or process while the former one still stops. */
+const handOverMsMax = 10_000;
+const lookAtDirectoryMs = 100;
 
-interface Code {
-  readonly modules: Pick<ClusterOptions, 'stateMachine' | 'stateMachines'>;
-  readonly actors: ReadonlyMap<string, DurableActorDefinition>;
-  readonly tasks: Readonly<Record<string, URL>>;
-}
+export class RunningApp {
+  readonly settings: Settings;
+  readonly code: AppCode;
+  readonly cluster: Cluster;
+  readonly #actors = new Map<string, DurableActors>();
+  #jobs: Jobs | undefined;
+  #opened: EmbeddedApp | undefined;
 
-/**
- * The definitions come from the build, as those of the nodes do. The app's own may be older or newer.
- * @throws CodedError ERR_MODULE_INVALID, ERR_OPTION_INVALID
- */
-export async function loadCode(settings: Settings, built: BuiltModules): Promise<Code> {
-  const { stateMachine, storage } = settings.cluster;
-  requireDataOutside(built.output, storage);
-  built.use();
-  // Threads do this by themselves. In the app's thread it affects all later stacks, so it needs a reason.
-  if (settings.reload || settings.jobs?.threads === false) process.setSourceMapsEnabled(true);
-  const stateMachines = new Map<string, URL>();
-  for (const [key, given] of Object.entries(settings.stateMachines))
-    stateMachines.set(
-      key,
-      built.importUrlOf(given instanceof URL ? given : built.urlOf('stateMachines', key)),
-    );
-  const actors = new Map<string, DurableActorDefinition>();
-  for (const [key, given] of Object.entries(settings.actors)) {
-    const url = built.importUrlOf(built.urlOf('actors', key));
-    const definition = (await loadModule(url.href, { withinMs: loadingMsMax }))['default'];
-    if (!isActorDefinition(definition))
-      throw moduleInvalid(url.href, 'has no default export created by defineDurableActor()');
-    if (!settings.reload) requireCurrent(key, { given, definition });
-    stateMachines.set(key, url);
-    actors.set(key, definition);
-  }
-  return {
-    modules: {
-      ...(stateMachine && { stateMachine: built.importUrlOf(stateMachine) }),
-      stateMachines: Object.fromEntries(stateMachines),
-    },
-    actors,
-    tasks: Object.fromEntries(Object.keys(settings.tasks).map((key) => [key, built.urlOf('tasks', key)])),
-  };
-}
-
-/** @param closing ends the start */
-export async function startApp(settings: Settings, code: Code, closing: AbortSignal): Promise<EmbeddedApp> {
-  const { signal: own, storage } = settings.cluster;
-  const signal = own === undefined ? closing : AbortSignal.any([own, closing]);
-  let cluster: Cluster | undefined;
-  try {
-    const started = await Cluster.start({ ...settings.cluster, ...code.modules, signal });
-    cluster = started;
-    if (settings.reload && Object(storage).shared === true && cluster.here.length === 0)
+  /** @param own these replace the options in `settings` */
+  static async start(
+    settings: Settings,
+    code: AppCode,
+    own: Pick<ClusterOptions, 'storage'> & { readonly signal: AbortSignal },
+  ): Promise<RunningApp> {
+    const options = { ...settings.cluster, ...code.modules, ...own };
+    const cluster = await (settings.reload ? startAfterFormer(options) : Cluster.start(options));
+    if (settings.reload && Object(own.storage).shared === true && cluster.here.length === 0)
       environmentOf(cluster).warn(
         'another process owns the shared directory, so its code applies, and an edit takes effect when that process reloads',
       );
-    const jobs = await Jobs.open(cluster, { signal, ...settings.jobs });
-    const actors = await Promise.all(
-      Array.from(code.actors, async ([key, definition]) => [
-        key,
-        await DurableActors.open(started, key, definition, { jobs, signal }),
-      ]),
+    return new RunningApp(settings, code, cluster);
+  }
+
+  private constructor(settings: Settings, code: AppCode, cluster: Cluster) {
+    this.settings = settings;
+    this.code = code;
+    this.cluster = cluster;
+  }
+
+  /** Opens the services that are not open yet. */
+  async open(signal: AbortSignal): Promise<EmbeddedApp> {
+    try {
+      this.#opened ??= await this.#openServices(signal);
+      return this.#opened;
+    } catch (error) {
+      // A member has to keep running without a quorum, or members that start at different times would never form one.
+      if (!(environmentOf(this.cluster).hasRemoteMembers && isLate(error))) await this.cluster.stop();
+      throw error;
+    }
+  }
+
+  async stop(drainMs: number | undefined): Promise<void> {
+    try {
+      // The watches end first, because a server waits for its streams.
+      for (const actors of this.#actors.values()) actors.close().catch(() => undefined);
+      await this.#untilCallsEnd();
+      const timeoutMs = (drainMs ?? 0) + afterDrainMsMax;
+      await this.#jobs?.close({ ...(drainMs !== undefined && { drainMs }), timeoutMs });
+    } catch (error) {
+      // Stopping the cluster ends whatever has not finished in time.
+      if (!isLate(error)) throw error;
+    } finally {
+      await this.cluster.stop();
+    }
+  }
+
+  async #openServices(signal: AbortSignal): Promise<EmbeddedApp> {
+    const { cluster, code } = this;
+    this.#jobs ??= await Jobs.open(cluster, { signal, ...this.settings.jobs });
+    const jobs = this.#jobs;
+    const outcomes = await Promise.allSettled(
+      Array.from(code.actors, async ([key, definition]) => {
+        if (!this.#actors.has(key))
+          this.#actors.set(key, await DurableActors.open(cluster, key, definition, { jobs, signal }));
+      }),
     );
-    return { cluster, jobs, actors: Object.fromEntries(actors), tasks: code.tasks };
-  } catch (error) {
-    await cluster?.stop();
-    throw closing.aborted ? closing.reason : error;
+    const failure = failureIn(outcomes);
+    if (failure !== undefined) throw failure.reason;
+    const actors = Object.fromEntries(Array.from(code.actors.keys(), (key) => [key, this.#actors.get(key)]));
+    return { cluster, jobs, actors, tasks: code.tasks };
+  }
+
+  async #untilCallsEnd(): Promise<void> {
+    const { clock, stopped } = this.cluster;
+    const { hasCallsInFlight } = environmentOf(this.cluster);
+    const deadlineMs = clock.nowMs() + lastCallsMsMax;
+    // A call is sent at the end of the turn in which it was made, and may have several steps, so one look is not enough.
+    for (let idleLooks = 0; idleLooks < 2 && clock.nowMs() < deadlineMs && !stopped.aborted; ) {
+      await pause(clock, lookAtCallsMs, stopped);
+      const isBusy =
+        hasCallsInFlight?.() === true || [...this.#actors.values()].some((one) => unfinishedCallsOf(one) > 0);
+      idleLooks = isBusy ? 0 : idleLooks + 1;
+    }
   }
 }
 
-export async function stopApp(
-  { cluster, jobs, actors }: EmbeddedApp,
-  drainMs: number | undefined,
-): Promise<void> {
-  const opened = Object.values<DurableActors>(actors);
-  try {
-    // The watches end first, because a server waits for its streams.
-    const closed = Promise.allSettled(opened.map((one) => one.close()));
-    await untilCallsEnd(cluster, opened);
-    await jobs.close({
-      ...(drainMs !== undefined && { drainMs }),
-      timeoutMs: (drainMs ?? 0) + afterDrainMsMax,
-    });
-    await closed;
-  } catch (error) {
-    // Stopping the cluster ends whatever has not finished in time.
-    if (!lateCodes.some((code) => hasCode(error, code))) throw error;
-  } finally {
-    await cluster.stop();
+async function startAfterFormer(options: ClusterOptions): Promise<Cluster> {
+  for (const deadlineMs = systemClock.nowMs() + handOverMsMax; ; ) {
+    try {
+      return await Cluster.start(options);
+    } catch (error) {
+      const mayRetry = systemClock.nowMs() < deadlineMs && options.signal?.aborted !== true;
+      if (!mayRetry || !hasCode(error, 'ERR_DIRECTORY_IN_USE')) throw error;
+    }
+    await pause(systemClock, lookAtDirectoryMs, options.signal);
   }
 }
 
-async function untilCallsEnd(cluster: Cluster, actors: readonly DurableActors[]): Promise<void> {
-  const { clock, stopped } = cluster;
-  const { hasCallsInFlight } = environmentOf(cluster);
-  const deadlineMs = clock.nowMs() + lastCallsMsMax;
-  // A call is sent at the end of the turn in which it was made, and may have several steps, so one look is not enough.
-  for (let idleLooks = 0; idleLooks < 2 && clock.nowMs() < deadlineMs && !stopped.aborted; ) {
-    await pause(clock, lookAtCallsMs, stopped);
-    const isBusy = hasCallsInFlight?.() === true || actors.some((one) => unfinishedCallsOf(one) > 0);
-    idleLooks = isBusy ? 0 : idleLooks + 1;
-  }
-}
-
-/** Catches a deployment that has built the app again, but not the folder. */
-function requireCurrent(key: string, { given, definition }: Record<'given' | 'definition', unknown>): void {
-  const { methods } = handlersOf(definition);
-  const missing = [...handlersOf(given, `actors.${key}`).methods.keys()].find((name) => !methods.has(name));
-  if (missing !== undefined)
-    throw buildInvalid(
-      `the build is out of date, because actors.${key} lacks the method ${missing} there: run "quorate build"`,
-    );
-}
-
-function requireDataOutside(output: string, storage: ClusterOptions['storage']): void {
-  const { directory } = Object(storage);
-  if (typeof directory === 'string' && `${resolve(directory)}${sep}`.startsWith(output + sep))
-    throw optionInvalid(
-      'storage.directory',
-      directory,
-      `a directory outside of ${output}, which builds replace`,
-    );
+function isLate(error: unknown): boolean {
+  const codes = ['ERR_ASK_TIMEOUT', 'ERR_OUTCOME_UNKNOWN', 'ERR_NO_QUORUM'] as const;
+  return codes.some((code) => hasCode(error, code));
 }

@@ -4,9 +4,10 @@ import { createRequire } from 'node:module';
 import { join, relative, resolve, sep } from 'node:path';
 import { optionInvalid } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
-import { type Compilation, compile } from './compile.ts';
+import { compile } from './compile.ts';
 import { type Manifest, outputName, replaceOutput } from './output-folder.ts';
 import { modulesIn } from './source-folder.ts';
+import { tsconfigOf } from './tsconfig.ts';
 
 /** Options for {@link buildModules}. Paths are relative to the working directory. */
 export interface BuildOptions {
@@ -61,11 +62,9 @@ export async function build(
 ): Promise<{ output: string; manifest: Manifest; inputs: readonly string[]; warnings: readonly string[] }> {
   const output = resolve(out, outputName);
   const modules = modulesIn(folder);
-  const { files, inputs, externals, warnings, developmentId }: Compilation = await compile({
-    modules,
-    external,
-    isDevelopment,
-  });
+  const tsconfig = tsconfigOf(folder);
+  const order = { modules, external, tsconfig: tsconfig.override, isDevelopment };
+  const { files, inputs, externals, warnings, developmentId } = await compile(order);
   const manifest = {
     folder: relative('.', folder).replaceAll(sep, '/') || '.',
     modules: [...modules.keys()],
@@ -78,7 +77,7 @@ export async function build(
       (name) =>
         `the external package ${name} cannot be found from ${output}: install it where the output runs`,
     );
-  return { output, manifest, inputs, warnings: [...warnings, ...missing] };
+  return { output, manifest, inputs: [...inputs, ...tsconfig.files], warnings: [...warnings, ...missing] };
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */

@@ -1,11 +1,11 @@
 /** Compiles the modules of a folder, in memory, into files that need nothing but Node and Quorate. */
 import { createHash } from 'node:crypto';
 import { posix, relative, resolve, sep } from 'node:path';
-import type { BuildOptions, Plugin } from 'esbuild';
+import type { BuildOptions, Metafile, Plugin } from 'esbuild';
 import { type Bundle, bundle, describe, packageNameOf } from './bundler.ts';
 import { outputName } from './output-folder.ts';
 
-export interface Compilation {
+interface Compilation {
   /** The text of each by its path in the output. */
   readonly files: ReadonlyMap<string, string>;
   /** The app's own files that were read. */
@@ -20,6 +20,7 @@ interface Order {
   /** The real path of each by its name. */
   readonly modules: ReadonlyMap<string, string>;
   readonly external: readonly string[];
+  readonly tsconfig: string | undefined;
   readonly isDevelopment: boolean;
 }
 
@@ -27,13 +28,14 @@ interface Order {
 const outputMark = 'quorate-output:';
 
 /** @throws CodedError ERR_MODULE_INVALID */
-export async function compile({ modules, external, isDevelopment }: Order): Promise<Compilation> {
+export async function compile({ modules, external, tsconfig, isDevelopment }: Order): Promise<Compilation> {
   // The source maps lead from here to the sources, so stacks name the same files wherever the output is put.
   const outdir = resolve(outputName);
   const options: BuildOptions = {
     absWorkingDir: process.cwd(),
     entryPoints: Array.from(modules, ([name, path]) => ({ in: path, out: name })),
     outdir,
+    ...(tsconfig !== undefined && { tsconfig }),
     bundle: true,
     splitting: true,
     platform: 'node',
@@ -47,15 +49,13 @@ export async function compile({ modules, external, isDevelopment }: Order): Prom
     banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
     define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' },
   };
-  // Only a bundle without kept modules checks the imports between them, and tells which are CommonJS.
+  // Only a bundle without kept modules checks the imports between them, and tells what each one leads to.
   const whole = await bundle(options);
   const { inputs, outputs } = whole.metafile;
   const developmentId = isDevelopment ? hashOf(whole) : undefined;
-  const formats = new Map(Object.entries(inputs).map(([path, { format }]) => [resolve(path), format]));
-  // An ES module cannot offer the named exports of a CommonJS module, so that is inlined like a package.
-  const kept = [...modules].filter(([, path]) => formats.get(path) !== 'cjs');
-  const plugin = keepModules(new Map(kept.map(([name, path]) => [path, name])), queryOf(developmentId));
-  const { outputFiles } = await bundle({ ...options, plugins: [plugin] });
+  const kept = keptImportsIn(inputs, modules);
+  const { outputFiles } =
+    kept.size === 0 ? whole : await bundle({ ...options, plugins: [keeping(kept, queryOf(developmentId))] });
 
   const files = new Map<string, string>();
   for (const { path, text } of outputFiles) {
@@ -68,7 +68,7 @@ export async function compile({ modules, external, isDevelopment }: Order): Prom
   );
   return {
     files,
-    inputs: [...formats.keys()].filter((path) => !path.includes(`${sep}node_modules${sep}`)),
+    inputs: Object.keys(inputs).flatMap((path) => (path.includes('node_modules/') ? [] : resolve(path))),
     externals: [...new Set(external.map(packageNameOf))].filter((name) => imported.includes(name)),
     warnings: whole.warnings.map(describe),
     developmentId,
@@ -80,29 +80,37 @@ export function queryOf(developmentId: string | undefined): string {
   return developmentId === undefined ? '' : `?build=${developmentId}`;
 }
 
-/**
- * A module of the folder stays a file, so that it exists once and its `import.meta.url` keeps its meaning.
- * @param names by the real path of the module
- */
-function keepModules(names: ReadonlyMap<string, string>, query: string): Plugin {
+/** The name of the module that an import leads to, by the text of the import and by the path of its file. */
+type KeptImports = ReadonlyMap<string, ReadonlyMap<string, string>>;
+
+/** A module of the folder stays a file, so that it exists once and its `import.meta.url` keeps its meaning. */
+function keptImportsIn(inputs: Metafile['inputs'], modules: Order['modules']): KeptImports {
+  const names = new Map(Array.from(modules, ([name, path]) => [path, name]));
+  const kept = new Map<string, Map<string, string>>();
+  for (const [importer, { imports }] of Object.entries(inputs))
+    for (const { path, original = path } of imports) {
+      const name = names.get(resolve(path));
+      // An ES module cannot offer the named exports of a CommonJS module, so that is inlined like a package.
+      if (name === undefined || inputs[path]?.format === 'cjs') continue;
+      kept.set(original, (kept.get(original) ?? new Map()).set(resolve(importer), name));
+    }
+  return kept;
+}
+
+function keeping(kept: KeptImports, query: string): Plugin {
+  // esbuild asks this thread about each import that matches, and a package may have thousands.
+  const texts = Array.from(kept.keys(), (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  const filter = new RegExp(`^(${texts.join('|')})$`);
   return {
     name: 'quorate',
-    setup(build) {
-      build.onResolve({ filter: /./ }, async ({ path, importer, resolveDir, kind, pluginData }) => {
-        if (
-          pluginData !== undefined ||
-          kind === 'entry-point' ||
-          importer.includes(`${sep}node_modules${sep}`)
-        )
-          return undefined;
-        const found = await build.resolve(path, { importer, resolveDir, kind, pluginData: 'nested' });
-        const name = names.get(found.path);
+    setup: (build) =>
+      build.onResolve({ filter }, ({ path, importer, kind }) => {
+        const name = kept.get(path)?.get(importer);
         if (name === undefined) return undefined;
         // `require` takes a path, and `import` a URL.
         const file = kind.startsWith('require') ? `${name}.js` : `${urlPathOf(name)}.js${query}`;
         return { path: `${outputMark}/${file}`, external: true };
-      });
-    },
+      }),
   };
 }
 

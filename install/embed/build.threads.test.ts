@@ -1,0 +1,145 @@
+// @module-tag slow
+/** `quorate build` is safe to repeat, and names the cure for what it cannot compile. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { BuildResult } from '../../packages/services/src/embed/index.ts';
+import type { App } from '../app.ts';
+import { commandLoop, quorateCommand, roomApp, startServer } from './room-app.ts';
+
+function builderOf(app: App) {
+  app.write('builder.mjs', `import { buildModules } from 'quorate/embed'; ${commandLoop}`);
+  const server = startServer(app, 'builder.mjs');
+  const build = (options: object = {}) => server.run<BuildResult>(`return buildModules(${JSON.stringify(options)});`);
+  return { build, server };
+}
+
+function outputOf(app: App): Record<string, string> {
+  const entries = readdirSync(join(app.folder, '.quorate'), { recursive: true, withFileTypes: true });
+  const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+  return Object.fromEntries(paths.map((path) => [path, readFileSync(path, 'utf8')]));
+}
+
+test('each module of the folder is one file, from wherever it is imported', async () => {
+  const app = roomApp();
+  // This is the shape of a Nuxt app.
+  const references = ['app', 'server'].map((name) => ({ path: `./.nuxt/tsconfig.${name}.json` }));
+  app.write('tsconfig.json', `// a comment\n${JSON.stringify({ files: [], references })}`);
+  app.write('.nuxt/tsconfig.app.json', { compilerOptions: { paths: { '@/*': ['../app/*'] } } });
+  app.write('.nuxt/tsconfig.server.json', { compilerOptions: { paths: { '@/*': ['../*'] } } });
+  app.write('actors/deep/(a) #1.mts', 'export const url = import.meta.url;');
+  app.write('lib/by-helper.ts', `export { url } from '@/actors/deep/(a) #1.mts';`);
+  app.write('actors/deep/near.ts', `export { url } from '../../lib/by-helper';`);
+  app.write(
+    'actors/far.tsx',
+    `import { createRequire } from 'node:module';
+     export { url } from '../lib/by-helper';
+     const require = createRequire(import.meta.url), __dirname = 'own';
+     export const own = [typeof require('node:os').EOL, __dirname];`,
+  );
+  for (const name of ['a.d.ts', 'a.test.ts', 'a.spec.mjs', '__tests__/a.ts', '.#room.ts', 'node_modules/a.js', 'a.md'])
+    app.write(`actors/${name}`, 'this does not compile');
+  const { build, server } = builderOf(app);
+
+  expect(await build()).toEqual({
+    output: join(app.folder, '.quorate'),
+    modules: ['deep/(a) #1', 'deep/near', 'far', 'greet', 'parts/unit', 'room'],
+    warnings: [],
+  });
+  const loaded = await server.run(`
+    const [near, far] = await Promise.all(['deep/near', 'far'].map((name) => import('./.quorate/' + name + '.js')));
+    return [near.url, far.url, ...far.own];`);
+  const url = expect.stringMatching(/\/\.quorate\/deep\/\(a\)%20%231\.js$/);
+  expect(loaded).toEqual([url, url, 'string', 'own']);
+
+  rmSync(join(app.folder, 'actors/far.tsx'));
+  await build();
+  expect(existsSync(join(app.folder, '.quorate/far.js'))).toBe(false);
+});
+
+test('a failed build names the file and the cure, and leaves the former output whole', async () => {
+  const app = roomApp();
+  app.write('node_modules/native/index.js', `module.exports = require('./addon.node');`);
+  app.write('node_modules/native/addon.node', '');
+  const { build } = builderOf(app);
+  await build();
+  const former = outputOf(app);
+  const mistakes = [
+    ['\nconst = 1;', 'actors/bad.ts:2:7: Expected identifier but found "="'],
+    [`import '@acme/mail/send';`, 'actors/bad.ts:1:8: Could not resolve "@acme/mail/send". Run "npm install @acme/mail"'],
+    [`import './gone';`, 'Could not resolve "./gone". Create the file, or correct the path'],
+    [`import '~/lib/step';`, 'add the alias to "paths" in tsconfig.json'],
+    [`export { gone } from './parts/unit';`, 'No matching export in "actors/parts/unit.ts" for import "gone"'],
+    [`import 'native';`, 'Leave the package out of the build with --external native'],
+  ] as const;
+  for (const [text, message] of mistakes) {
+    app.write('actors/bad.ts', text);
+    const failure = { code: 'ERR_MODULE_INVALID', message: expect.stringContaining(message) };
+    await expect(build()).rejects.toMatchObject(failure);
+  }
+  app.write('actors/bad.mjs', '');
+  await expect(build()).rejects.toThrow('actors/bad.mjs and actors/bad.ts would both be built as bad.js');
+  await expect(build({ folder: 'actros' })).rejects.toThrow(`there is no folder ${app.folder}/actros`);
+  await expect(build({ external: 'native' })).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
+  await expect(build({ outdir: 'dist' })).rejects.toThrow('unknown option outdir');
+  expect(outputOf(app)).toEqual(former);
+
+  rmSync(join(app.folder, 'actors/bad.mjs'));
+  expect((await build({ external: ['native', 'unused'] })).warnings).toEqual([]);
+  await expect(build({ external: ['native'], out: 'package.json' })).rejects.toMatchObject({ code: 'ERR_DISK_FAILED' });
+});
+
+test('a build replaces only what a build has made', async () => {
+  const app = roomApp();
+  const { build } = builderOf(app);
+  const output = join(app.folder, '.quorate');
+  const rejects = async (reason: string) => {
+    const before = outputOf(app);
+    await expect(build()).rejects.toMatchObject({ code: 'ERR_FOREIGN_DATA', message: expect.stringContaining(reason) });
+    expect(outputOf(app)).toEqual(before);
+  };
+  app.write('.quorate/own.js', '');
+  await rejects('no build has made it');
+  app.write('.quorate/package.json', { type: 'module' });
+  await rejects('no build has made it');
+  rmSync(output, { recursive: true });
+  mkdirSync(output);
+  await build();
+  app.write('.quorate/data/a/superblock.json', {});
+  await rejects(`no build has written ${output}/data/a/superblock.json`);
+  renameSync(output, `${output}-moved`);
+  symlinkSync(`${output}-moved`, output);
+  await rejects('it is a file or a link');
+});
+
+test('builds at once leave one whole output, and remove what a killed build has left', async () => {
+  const app = roomApp();
+  app.write('.quorate-staging-Killed/built/room.js', '');
+  utimesSync(join(app.folder, '.quorate-staging-Killed'), 0, 0);
+  const builders = ['one', 'two'].map((name) => {
+    app.write(`${name}/${name}.ts`, '');
+    return { name, ...builderOf(app) };
+  });
+  await Promise.all(builders.map(({ server }) => server.run('')));
+  await Promise.all(
+    builders.map(({ name, server }) =>
+      server.run(`await Promise.all(Array.from({ length: 30 }, () => buildModules({ folder: '${name}' })));`),
+    ),
+  );
+  const [name] = JSON.parse(readFileSync(join(app.folder, '.quorate/package.json'), 'utf8')).quorate.modules;
+  expect(readdirSync(join(app.folder, '.quorate')).sort()).toEqual(
+    ['.gitignore', `${name}.js`, `${name}.js.map`, 'package.json'].sort(),
+  );
+  expect(readdirSync(app.folder).filter((one) => one.startsWith('.quorate'))).toEqual(['.quorate']);
+});
+
+test('the command prints warnings, and fails with a line for each error', async () => {
+  const app = roomApp();
+  app.write('actors/mail.ts', `import 'absent/send';\nimport 'other';`);
+  await expect(app.run('node', quorateCommand, 'build')).rejects.toThrow(
+    /^quorate: ERR_MODULE_INVALID: actors\/mail.ts:1:8: .*^quorate: ERR_MODULE_INVALID: actors\/mail.ts:2:8: /ms,
+  );
+  const flags = ['--external', 'absent', '--external', 'other'];
+  const { stderr } = await app.run('node', quorateCommand, 'build', 'actors', ...flags);
+  expect(stderr.match(/(?<=warning: the external package )\w+/g)).toEqual(['absent', 'other']);
+});
