@@ -1,6 +1,15 @@
 // @module-tag slow
 /** `quorate build` is safe to repeat, and names the cure for what it cannot compile. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { BuildResult } from '../../packages/services/src/embed/index.ts';
@@ -10,13 +19,16 @@ import { commandLoop, quorateCommand, roomApp, startServer } from './room-app.ts
 function builderOf(app: App) {
   app.write('builder.mjs', `import { buildModules } from 'quorate/embed'; ${commandLoop}`);
   const server = startServer(app, 'builder.mjs');
-  const build = (options: object = {}) => server.run<BuildResult>(`return buildModules(${JSON.stringify(options)});`);
+  const build = (options: object = {}) =>
+    server.run<BuildResult>(`return buildModules(${JSON.stringify(options)});`);
   return { build, server };
 }
 
 function outputOf(app: App): Record<string, string> {
   const entries = readdirSync(join(app.folder, '.quorate'), { recursive: true, withFileTypes: true });
-  const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+  const paths = entries
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name));
   return Object.fromEntries(paths.map((path) => [path, readFileSync(path, 'utf8')]));
 }
 
@@ -37,7 +49,15 @@ test('each module of the folder is one file, from wherever it is imported', asyn
      const require = createRequire(import.meta.url), __dirname = 'own';
      export const own = [typeof require('node:os').EOL, __dirname];`,
   );
-  for (const name of ['a.d.ts', 'a.test.ts', 'a.spec.mjs', '__tests__/a.ts', '.#room.ts', 'node_modules/a.js', 'a.md'])
+  for (const name of [
+    'a.d.ts',
+    'a.test.ts',
+    'a.spec.mjs',
+    '__tests__/a.ts',
+    '.#room.ts',
+    'node_modules/a.js',
+    'a.md',
+  ])
     app.write(`actors/${name}`, 'this does not compile');
   const { build, server } = builderOf(app);
 
@@ -66,10 +86,16 @@ test('a failed build names the file and the cure, and leaves the former output w
   const former = outputOf(app);
   const mistakes = [
     ['\nconst = 1;', 'actors/bad.ts:2:7: Expected identifier but found "="'],
-    [`import '@acme/mail/send';`, 'actors/bad.ts:1:8: Could not resolve "@acme/mail/send". Run "npm install @acme/mail"'],
+    [
+      `import '@acme/mail/send';`,
+      'actors/bad.ts:1:8: Could not resolve "@acme/mail/send". Run "npm install @acme/mail"',
+    ],
     [`import './gone';`, 'Could not resolve "./gone". Create the file, or correct the path'],
     [`import '~/lib/step';`, 'add the alias to "paths" in tsconfig.json'],
-    [`export { gone } from './parts/unit';`, 'No matching export in "actors/parts/unit.ts" for import "gone"'],
+    [
+      `import { gone } from './parts/unit'; gone();`,
+      'No matching export in "actors/parts/unit.ts" for import "gone"',
+    ],
     [`import 'native';`, 'Leave the package out of the build with --external native'],
   ] as const;
   for (const [text, message] of mistakes) {
@@ -86,7 +112,9 @@ test('a failed build names the file and the cure, and leaves the former output w
 
   rmSync(join(app.folder, 'actors/bad.mjs'));
   expect((await build({ external: ['native', 'unused'] })).warnings).toEqual([]);
-  await expect(build({ external: ['native'], out: 'package.json' })).rejects.toMatchObject({ code: 'ERR_DISK_FAILED' });
+  await expect(build({ external: ['native'], out: 'package.json' })).rejects.toMatchObject({
+    code: 'ERR_DISK_FAILED',
+  });
 });
 
 test('a build replaces only what a build has made', async () => {
@@ -95,7 +123,10 @@ test('a build replaces only what a build has made', async () => {
   const output = join(app.folder, '.quorate');
   const rejects = async (reason: string) => {
     const before = outputOf(app);
-    await expect(build()).rejects.toMatchObject({ code: 'ERR_FOREIGN_DATA', message: expect.stringContaining(reason) });
+    await expect(build()).rejects.toMatchObject({
+      code: 'ERR_FOREIGN_DATA',
+      message: expect.stringContaining(reason),
+    });
     expect(outputOf(app)).toEqual(before);
   };
   app.write('.quorate/own.js', '');

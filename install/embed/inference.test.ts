@@ -16,7 +16,8 @@ test('embed checks no storage before it is opened, and infers the types of actor
     const { actors, tasks, jobs } = await quorate.open();
     expectTypeOf(await actors.room.at('a').bump(1)).toEqualTypeOf<number>();
     expectTypeOf(await actors.room.get('a')).toEqualTypeOf<{ count: number } | undefined>();
-    for await (const [, line] of actors.room.entries('a', 'lines')) expectTypeOf(line).toEqualTypeOf<string>();
+    for await (const [, line] of actors.room.entries('a', 'lines'))
+      expectTypeOf(line).toEqualTypeOf<string>();
     expectTypeOf(await jobs.run(tasks.greet, 'Ann')).toEqualTypeOf<{ text: string }>();
     // @ts-expect-error the input of the task is a string
     await jobs.enqueue(tasks.greet, 7);

@@ -3,12 +3,7 @@ import { timeoutMsOf } from '@quorate/consensus/internal';
 import type { DurableActorDefinition } from '../actors/handlers.ts';
 import { drainMsOf } from '../jobs/jobs.ts';
 import type { TaskDefinition } from '../jobs/task.ts';
-import {
-  type Embedded,
-  type EmbeddedApp,
-  type EmbedOptions,
-  settingsOf,
-} from './embed-options.ts';
+import { type Embedded, type EmbeddedApp, type EmbedOptions, settingsOf } from './embed-options.ts';
 import { EmbeddedCluster } from './embedded-cluster.ts';
 import { storageKeyOf } from './storage.ts';
 

@@ -29,7 +29,8 @@ export function storageKeyOf(options: ClusterOptions): string {
 /** No build deletes a framework's output that was copied away from its project. */
 function buildOutputAround(path: string): string | undefined {
   const [parent, name] = [dirname(path), basename(path)];
-  if (name === outputName && (parent === process.cwd() || existsSync(join(path, 'package.json')))) return path;
+  if (name === outputName && (parent === process.cwd() || existsSync(join(path, 'package.json'))))
+    return path;
   if (frameworkOutputs.includes(name) && existsSync(join(parent, 'package.json'))) return path;
   return parent === path ? undefined : buildOutputAround(parent);
 }
