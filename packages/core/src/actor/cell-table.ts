@@ -1,11 +1,12 @@
 /** The actors of a node by name: who may take a name, and which actors a stop has to wait for. */
 import { CodedError, optionInvalid } from '../coded-error.ts';
-import { Cell, type CellHost, type Membership } from './actor-cell.ts';
+import { Cell, type CellHost } from './actor-cell.ts';
 import { addressOf, checkName, nameLengthMax } from './address.ts';
 import { type ActorDefinition, isActorDefinition, type SpawnOptions } from './behavior.ts';
 import type { Party } from './death-watch.ts';
 import { checkMailboxOptions } from './mailbox.ts';
 import { type Warn, warnOfSpawnOptions } from './option-warnings.ts';
+import type { Membership } from './pool-member.ts';
 import { checkRestartPolicy } from './supervision.ts';
 
 type NameLost = (name: string, reason: 'stopped' | 'failed') => void;

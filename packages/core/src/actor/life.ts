@@ -2,7 +2,6 @@
  * A life is one incarnation of an actor: it lasts from a call of the factory to the next failure or the end. The behavior,
  * timers, stash and work in progress belong to a life and end with it.
  */
-import type { Timer } from '../clock.ts';
 import type { CodedError } from '../coded-error.ts';
 import type { Letter, LifeResources } from './actor-context.ts';
 import type { ActorDefinition, Behavior } from './behavior.ts';
@@ -21,10 +20,6 @@ export class Life {
   /** The reason of its signals, once it has ended. */
   abortReason: CodedError | undefined;
   behavior: AnyBehavior | undefined;
-  /** Set if a message has failed a member of a pool, which takes no more messages and first finishes the others. */
-  pendingFailure:
-    | { readonly error: unknown; readonly isOfPool: boolean; readonly deadline: Timer }
-    | undefined;
   /** Set while the factory runs. If the life ends meanwhile, this resolves with the behavior that it returns. */
   #making: Promise<AnyBehavior | undefined> | undefined;
   #hasEnded = false;
@@ -67,7 +62,6 @@ export class Life {
   end(): { readonly interrupted: Letter[]; readonly stashed: Letter[] } {
     const { resources } = this;
     this.#hasEnded = true;
-    this.pendingFailure?.deadline.cancel();
     this.dueTimers.length = 0;
     const interrupted = this.inProgress.takeAll().flatMap(({ letter }) => letter ?? []);
     if (resources.current !== undefined) interrupted.push(resources.current);

@@ -5,10 +5,10 @@
  * Errors cross as data, because a port removes their class and code.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { Membership } from '../actor/actor-cell.ts';
 import type { SpawnOptions } from '../actor/behavior.ts';
 import type { DeadLetter } from '../actor/dead-letter.ts';
 import type { ActorFailure, NodeInspection } from '../actor/node-runtime.ts';
+import type { Membership } from '../actor/pool-member.ts';
 import type { NodeLimits } from '../actor/turn-queue.ts';
 import type { NodeId } from '../brand.ts';
 import { type ErrorData, errorFromData, errorToData } from '../coded-error.ts';

@@ -1,7 +1,8 @@
 /** The inside of a node's thread: creates the runtime and answers the control plane. */
-import type { Membership } from '../actor/actor-cell.ts';
+
 import { type ActorDefinition, isActorDefinition, type SpawnOptions } from '../actor/behavior.ts';
 import { NodeRuntime } from '../actor/node-runtime.ts';
+import type { Membership } from '../actor/pool-member.ts';
 import type { NodeId } from '../brand.ts';
 import { seededRandom } from '../random.ts';
 import { type NodeBirth, type NodeControl, outcomeOf, outcomeOfAsync } from './control.ts';

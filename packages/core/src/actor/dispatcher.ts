@@ -1,0 +1,22 @@
+/** What a cell needs of the pool whose queue it holds. */
+import type { NodeId } from '../brand.ts';
+import type { Letter } from './actor-context.ts';
+import type { BusyMember } from './ask-table.ts';
+import type { AskOf } from './callers.ts';
+import type { Work } from './work-in-progress.ts';
+
+/** Takes the messages of a pool in place of a behavior, and ends each with `finish` or `putBack`. */
+export interface Dispatcher {
+  readonly hasRoom: boolean;
+  dispatch(letter: Letter, work: Work): void;
+  /** @internal For a letter whose caller has left while it waited. */
+  dispatchAbandoned(letter: Letter, work: Work): void;
+  /** @internal */
+  abandoned(ask: AskOf): void;
+  /** @internal */
+  itemsRead(ask: AskOf, count: number): void;
+  /** @internal */
+  memberReady(node: NodeId): void;
+  /** @internal The member that handles `letter`, or else the one with the oldest message in progress. */
+  memberHoldingUp(letter: Letter): BusyMember | undefined;
+}
