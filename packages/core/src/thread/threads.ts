@@ -40,6 +40,8 @@ export class Threads {
   /** For removed nodes. A node that reuses a name continues its count, so that it is not mistaken for the old one. */
   readonly #nextIncarnation = new Map<NodeId, number>();
   readonly #restarting = new Map<NodeId, Promise<void>>();
+  /** For each restarted thread: resolves when its peers have taken their ends of the new links. */
+  readonly #connected = new WeakMap<NodeHandle, Promise<void>>();
   /** Nodes that are being removed, and so must not be restarted. */
   readonly #removing = new Map<NodeId, Promise<void>>();
   /** Threads that were told to end but hang in a system call. */
@@ -98,7 +100,7 @@ export class Threads {
 
   /**
    * Replaces the thread of `node` with its next incarnation, or joins a restart that is in progress.
-   * @param populate the last step of the restart, which runs when the new thread is connected
+   * @param populate the last step of the restart, which runs when the new thread has its links
    */
   restart(node: string, populate: () => Promise<void>): Promise<void> {
     const id = this.handle(node).node;
@@ -107,6 +109,12 @@ export class Threads {
     const restarting = this.#restart(id, populate).finally(() => this.#restarting.delete(id));
     this.#restarting.set(id, restarting);
     return restarting;
+  }
+
+  /** Resolves when the peers of a restarted `node` can send to it. */
+  async connected(node: string): Promise<void> {
+    const handle = this.find(node);
+    if (handle !== undefined) await this.#connected.get(handle);
   }
 
   isRestarting(node: NodeId): boolean {
@@ -126,7 +134,12 @@ export class Threads {
     await this.#announceDown(before, await before.exited);
     this.#requireStaying(before);
     await this.#start(node, before.incarnation + 1);
-    await this.#parts.links.connectPeers(node);
+    const connected = this.#parts.links.connectPeers(node);
+    this.#connected.set(this.handle(node), connected);
+    // The peers in a standalone system may compute for a long time. The new thread takes its ports before its actors start,
+    // and what they send waits there. An error goes to the callers of `connected`.
+    if (this.#parts.settings.isStandalone) connected.catch(() => {});
+    else await connected;
     await populate();
   }
 
