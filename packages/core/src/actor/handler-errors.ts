@@ -35,7 +35,9 @@ export function asRejection(error: CodedError, reason: Rejection): CodedError {
 }
 
 export function rejectionOf(error: unknown): Rejection | undefined {
-  return error instanceof Error ? Reflect.get(error, rejectionKey) : undefined;
+  const mark = error instanceof Error ? Reflect.get(error, rejectionKey) : undefined;
+  // The classes of `defineRejection` have the same mark, without a reason.
+  return mark === true ? 'invalid' : mark;
 }
 
 /**
