@@ -16,6 +16,8 @@ export const attachedLengthMin = 2 ** 15;
 export const copiedBytesMax = 2 ** 30;
 /** Node takes quadratic time for a transfer list. Copies alone never exceed this, because short ones are not listed. */
 const movedCountMax = copiedBytesMax / attachedLengthMin;
+/** V8 serializes the offset and length of a view as 32 bits, without a check. */
+const viewBytesMax = 2 ** 32 - 1;
 
 /** The module of an actor may have loaded another copy of this one. */
 const marksKey = Symbol.for('quorate.transfers');
@@ -65,6 +67,7 @@ export function withCopies(given: readonly Attachment[]): readonly Attachment[] 
         'a buffer cannot be sent, because it has been transferred before',
       );
     if (typeof item === 'string' || isCopied(item)) bytes += sizeOf(item);
+    else if (ArrayBuffer.isView(item)) checkView(item);
     if (isListed(item)) count++;
   }
   if (bytes > copiedBytesMax) {
@@ -76,6 +79,13 @@ export function withCopies(given: readonly Attachment[]): readonly Attachment[] 
     throw new CodedError('ERR_VALUE_INVALID', line, { count, countMax: movedCountMax });
   }
   return given.map((item) => (isCopied(item) ? copyOf(item) : item));
+}
+
+/** @throws CodedError `ERR_VALUE_INVALID` if `view` would arrive changed in another thread */
+export function checkView({ byteOffset, byteLength }: ArrayBufferView): void {
+  if (byteOffset <= viewBytesMax && byteLength <= viewBytesMax) return;
+  const line = `a view of ${byteLength} bytes at offset ${byteOffset} cannot be sent, because both must be below 4 GiB: send its buffer, and create the view in the receiver`;
+  throw new CodedError('ERR_VALUE_INVALID', line, { byteOffset, byteLength, bytesMax: viewBytesMax });
 }
 
 /**
