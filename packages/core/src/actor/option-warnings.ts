@@ -43,7 +43,7 @@ export function warnOfInvalid(
   warn(`${call}: ${optionInvalid(option, value, allowed).message}. It is ignored.`);
 }
 
-export const spawnOptionNames = ['argument', 'mailbox', 'restart', 'turns'] as const;
+export const spawnOptionNames = ['argument', 'mailbox', 'restart', 'resume', 'turns'] as const;
 const mailboxOptionNames = ['capacity', 'overflow'] as const;
 export const restartOptionNames = ['max', 'withinMs', 'beyond', 'backoffMs', 'backoffMsMax'] as const;
 
@@ -58,6 +58,8 @@ export function warnOfSpawnOptions(
   warnOfUnknown(warn, spawn, options.mailbox, mailboxOptionNames, 'mailbox.');
   warnOfUnknown(warn, spawn, options.restart, restartOptionNames, 'restart.');
   warnOfUnknown(warn, define, definition.options, ['accepts', 'turns']);
+  if (options.resume !== undefined && typeof options.resume !== 'boolean')
+    warnOfInvalid(warn, spawn, 'resume', options.resume, 'true or false');
   for (const [call, { turns }] of [
     [spawn, options],
     [define, definition.options],

@@ -414,7 +414,7 @@ test('an option without effect gives a warning that says what is allowed', () =>
   void outcomeOf(ref.ask('hello', { timeout: 1 } as never));
   expect(warnings).toEqual(
     [
-      'unknown option turn; allowed: argument, mailbox, restart, turns',
+      'unknown option turn; allowed: argument, mailbox, restart, resume, turns',
       'unknown option mailbox.size; allowed: capacity, overflow',
       'unknown option restart.delay; allowed: max',
       'defineActor of a/x: unknown option restart; allowed: accepts, turns',
