@@ -120,6 +120,11 @@ export function hasPort(attachments: readonly Attachment[]): boolean {
   return attachments.some((item) => item instanceof MessagePort);
 }
 
+/** For a message that no handler will get. A listener at the other end of its ports would keep the process alive. */
+export function closePorts(attachments: readonly Attachment[] = []): void {
+  for (const item of attachments) if (item instanceof MessagePort) item.close();
+}
+
 export function sizeOfAll(attachments: readonly Attachment[]): number {
   return attachments.reduce((bytes, item) => bytes + sizeOf(item), 0);
 }

@@ -2,9 +2,10 @@
  * Sends and handles what passes between an ask and its answer: the items of a stream, and the notices of callers and of the
  * members of pools. These stay within a standalone system.
  */
-import type { Attachment } from '../attachments.ts';
+import { type Attachment, closePorts } from '../attachments.ts';
 import type { NodeId } from '../brand.ts';
 import { type Envelope, threadKinds } from '../wire/envelope.ts';
+import { closePortsIn } from '../wire/parcel.ts';
 import { nobody } from './address.ts';
 import type { AskTable } from './ask-table.ts';
 import type { AskOf } from './callers.ts';
@@ -37,9 +38,12 @@ export class AskExchange {
     this.#send(to.node, [threadKinds.abandoned, to.name, nobody, ask, null]);
   }
 
-  /** @throws CodedError `ERR_VALUE_INVALID` */
-  sendItem({ fromNode, ask }: AskOf, from: string, number: number, item: unknown): void {
-    this.#send(fromNode, [threadKinds.item, String(number), from, ask, item]);
+  /**
+   * @param attachments those with which the item has arrived at a pool
+   * @throws CodedError `ERR_VALUE_INVALID`
+   */
+  sendItem({ fromNode, ask }: AskOf, from: string, number: number, item: unknown, attachments?: readonly Attachment[]): void {
+    this.#send(fromNode, [threadKinds.item, String(number), from, ask, item], attachments);
   }
 
   reportRead(to: Party, ask: number, count: number): void {
@@ -55,9 +59,10 @@ export class AskExchange {
     const { 0: kind, 1: to, 2: from, 3: ask, 4: body } = envelope;
     if (kind === threadKinds.item) {
       const onItem = this.#parts.asks.listenerOf(ask, fromNode);
+      if (onItem !== undefined) return onItem(Number(to), body, attachments);
+      closePorts(attachments);
       // A faulty link may have lost the first notice, or repeated the ask.
-      if (onItem === undefined) this.abandon({ node: fromNode, name: from }, ask);
-      else onItem(Number(to), body, attachments);
+      this.abandon({ node: fromNode, name: from }, ask);
       return;
     }
     for (const cell of this.#parts.cells.working(to)) {
@@ -67,9 +72,10 @@ export class AskExchange {
     }
   }
 
-  #send(to: NodeId, envelope: Envelope): void {
+  #send(to: NodeId, envelope: Envelope, attachments?: readonly Attachment[]): void {
     const { node, router } = this.#parts;
-    if (to === node) this.receive(node, envelope);
+    if (to === node) this.receive(node, envelope, attachments);
     else if (router.isThread(to)) router.post(to, envelope);
+    else closePortsIn(envelope[4]);
   }
 }

@@ -1,5 +1,5 @@
 /** What a link offers beside frames and records if it leads to another thread of the same system. */
-import type { Attachment } from '../attachments.ts';
+import { type Attachment, closePorts } from '../attachments.ts';
 
 /** A record with its attachments. */
 export interface Shipment {
@@ -16,4 +16,9 @@ export interface ThreadLane {
    * @throws CodedError `ERR_VALUE_INVALID`, and nothing is sent or moved
    */
   ship(shipment: Shipment): void;
+}
+
+/** Must be called for whatever a link drops, because that may be a shipment with ports. */
+export function dropped(posted: object): void {
+  if ('record' in posted) closePorts((posted as Shipment).attachments);
 }

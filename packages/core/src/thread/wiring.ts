@@ -4,6 +4,7 @@
  * Conditions are stored by peer and not by port, so they outlive a restart of the peer.
  */
 import type { NodeRuntime } from '../actor/node-runtime.ts';
+import { closePorts } from '../attachments.ts';
 import type { NodeId } from '../brand.ts';
 import { atDeadline } from '../deadline.ts';
 import { type ConditionedLink, conditionedLink, healthy, type LinkConditions } from '../link/conditions.ts';
@@ -41,6 +42,7 @@ export class Wiring {
       borrowsRecords: runtime.isStandalone,
       onShipment: (shipment) => {
         if (this.#links.get(peer) === link) runtime.receiveShipment(peer, shipment);
+        else closePorts(shipment.attachments);
       },
       onClosed: (hasThreadEnded) => {
         if (this.#links.get(peer) !== link) return;

@@ -1,5 +1,5 @@
 /** Encodes the messages between the threads of a standalone system, each only once, even if it passes through a pool. */
-import { type Attachment, passOn, takenOver, wasMoved, withCopies } from '../attachments.ts';
+import { type Attachment, closePorts, passOn, takenOver, wasMoved, withCopies } from '../attachments.ts';
 import { CodedError, hasCode } from '../coded-error.ts';
 import { draftOf, viewOf } from './codec.ts';
 import { type Envelope, kinds, threadKinds } from './envelope.ts';
@@ -41,13 +41,29 @@ export function recordOf(envelope: Envelope): ThreadRecord {
   return { parts: [listOfOne, bytes], length: arrayHeadBytes + bytes.length, attachments };
 }
 
+/** For a tell, reply or item that has no link to leave by. Its sender does not learn that it still holds the ports. */
+export function closePortsIn(message: unknown): void {
+  if (typeof message !== 'object') return;
+  const found: Attachment[] = [];
+  try {
+    pack([kinds.tell, '', '', 0, message], found);
+  } catch {
+    // An invalid message moves nothing.
+    return;
+  }
+  closePorts(found);
+}
+
 /** A message in the queue of a pool. */
 export class Parcel {
   readonly bytes: Uint8Array;
   /** They leave with the message, and come back if a member returns it. */
   attachments: readonly Attachment[];
+  /** Otherwise the attachments still belong to the sender. */
+  readonly isAccepted: boolean;
 
-  private constructor(message: unknown) {
+  private constructor(message: unknown, isAccepted: boolean) {
+    this.isAccepted = isAccepted;
     const found: Attachment[] = [];
     const body = pack([kinds.tell, '', '', 0, message], found).subarray(bodyAt);
     // V8 keeps an array of up to 64 bytes in its heap, and Node has a pool for somewhat longer ones.
@@ -61,7 +77,7 @@ export class Parcel {
    * @throws CodedError `ERR_VALUE_INVALID`
    */
   static of(message: unknown, isAccepted: boolean): Parcel {
-    const parcel = new Parcel(message);
+    const parcel = new Parcel(message, isAccepted);
     if (isAccepted && parcel.attachments.length > 0)
       parcel.attachments = takenOver(withCopies(parcel.attachments));
     return parcel;
@@ -70,7 +86,7 @@ export class Parcel {
   /** For a message of another thread, whose attachments nobody else holds. */
   static ofReceived(message: unknown, attachments: readonly Attachment[]): Parcel {
     passOn(attachments);
-    return new Parcel(message);
+    return new Parcel(message, true);
   }
 
   /** For a dead letter. A buffer that has left this thread is empty. */
