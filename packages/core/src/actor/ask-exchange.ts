@@ -15,7 +15,7 @@ import type { Router } from './router.ts';
 /** What the exchange needs of an actor. */
 interface Callee {
   readonly dispatcher: { memberReady(node: NodeId): void } | undefined;
-  abandoned(ask: AskOf): void;
+  abandoned(ask: AskOf, timeoutMs?: number): void;
   itemsRead(ask: AskOf, count: number): void;
 }
 
@@ -33,9 +33,9 @@ export class AskExchange {
     this.#parts = parts;
   }
 
-  /** Tells `to` that nobody waits for the answer to `ask`. */
-  abandon(to: Party, ask: number): void {
-    this.#send(to.node, [threadKinds.abandoned, to.name, nobody, ask, null]);
+  /** Tells `to` that nobody waits for the answer to `ask`. `timeoutMs` is given if that has expired. */
+  abandon(to: Party, ask: number, timeoutMs?: number): void {
+    this.#send(to.node, [threadKinds.abandoned, to.name, nobody, ask, timeoutMs ?? null]);
   }
 
   /**
@@ -66,7 +66,7 @@ export class AskExchange {
       return;
     }
     for (const cell of this.#parts.cells.working(to)) {
-      if (kind === threadKinds.abandoned) cell.abandoned({ fromNode, ask });
+      if (kind === threadKinds.abandoned) cell.abandoned({ fromNode, ask }, (body as number | null) ?? undefined);
       else if (kind === threadKinds.itemsRead) cell.itemsRead({ fromNode, ask }, body as number);
       else cell.dispatcher?.memberReady(fromNode);
     }

@@ -11,8 +11,8 @@ export interface Dispatcher {
   dispatch(letter: Letter, work: Work): void;
   /** @internal For a letter whose caller has left while it waited. */
   dispatchAbandoned(letter: Letter, work: Work): void;
-  /** @internal */
-  abandoned(ask: AskOf): void;
+  /** @internal `timeoutMs` is given if the ask has expired. */
+  abandoned(ask: AskOf, timeoutMs?: number): void;
   /** @internal */
   itemsRead(ask: AskOf, count: number): void;
   /** @internal */

@@ -98,6 +98,8 @@ interface NodeSettings {
   readonly stopTimeoutMs: number;
   readonly isLogging: boolean;
   readonly isStandalone: boolean;
+  /** See `NodeRuntimeOptions`. */
+  readonly poolNode?: NodeId | undefined;
 }
 
 /** What a node is started with. */

@@ -36,6 +36,7 @@ export function serveNode(
     limits: settings.limits,
     stopTimeoutMs: settings.stopTimeoutMs,
     isStandalone: settings.isStandalone,
+    poolNode: settings.poolNode,
     ...reporter.runtimeOptions(settings.isLogging),
   });
   const wiring = new Wiring(runtime, platform);
