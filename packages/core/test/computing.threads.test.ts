@@ -209,6 +209,23 @@ test('a signal ends a wait, and `interruptAfterMs` an endless loop', async () =>
   expect(failures).toEqual([]);
 });
 
+test('a restarted node serves while another thread is blocked', async () => {
+  const flags = sharedFlags();
+  const blocked = askAt('a/one', 'block', flags);
+  await expect.poll(() => Atomics.load(flags, 0), { timeout: timeoutMs }).toBe(1);
+  const pool = await system.pool('restarted', url, { nodes: ['b'] });
+  const isDown = new Promise((resolve) => system.on('node-down', resolve));
+  let isRestarted = false;
+  const restarted = system.restart('b').then(() => (isRestarted = true));
+  await isDown;
+  expect(await askAt(pool.address, 'echo', 'served')).toBe('served');
+  expect(isRestarted).toBe(false);
+  const relayed = askAt(pool.address, 'relay', 'a/one', ['echo', 'linked']);
+  Atomics.store(flags, 1, 1);
+  Atomics.notify(flags, 1);
+  expect(await Promise.all([relayed, restarted, blocked])).toEqual(['linked', true, undefined]);
+});
+
 test('an ask learns why its node has ended', async () => {
   await using small = await ActorSystem.start({ nodes: ['a', 'b', 'c'], heapMiB: 32, log: silentLog });
   const probe = moduleOf('probe');

@@ -42,7 +42,13 @@ export class AskExchange {
    * @param attachments those with which the item has arrived at a pool
    * @throws CodedError `ERR_VALUE_INVALID`
    */
-  sendItem({ fromNode, ask }: AskOf, from: string, number: number, item: unknown, attachments?: readonly Attachment[]): void {
+  sendItem(
+    { fromNode, ask }: AskOf,
+    from: string,
+    number: number,
+    item: unknown,
+    attachments?: readonly Attachment[],
+  ): void {
     this.#send(fromNode, [threadKinds.item, String(number), from, ask, item], attachments);
   }
 
@@ -66,7 +72,8 @@ export class AskExchange {
       return;
     }
     for (const cell of this.#parts.cells.working(to)) {
-      if (kind === threadKinds.abandoned) cell.abandoned({ fromNode, ask }, (body as number | null) ?? undefined);
+      if (kind === threadKinds.abandoned)
+        cell.abandoned({ fromNode, ask }, (body as number | null) ?? undefined);
       else if (kind === threadKinds.itemsRead) cell.itemsRead({ fromNode, ask }, body as number);
       else cell.dispatcher?.memberReady(fromNode);
     }

@@ -19,6 +19,6 @@ export interface ThreadLane {
 }
 
 /** Must be called for whatever a link drops, because that may be a shipment with ports. */
-export function dropped(posted: object): void {
-  if ('record' in posted) closePorts((posted as Shipment).attachments);
+export function dropped(posted: unknown): void {
+  closePorts((posted as Partial<Shipment> | undefined)?.attachments);
 }

@@ -20,7 +20,14 @@ export interface ThreadsParts {
   /** What every thread is started with. */
   readonly settings: Pick<
     NodeBirth,
-    'seed' | 'limits' | 'isLogging' | 'isStandalone' | 'poolNode' | 'stopTimeoutMs' | 'onActorEnded' | 'heapMiB'
+    | 'seed'
+    | 'limits'
+    | 'isLogging'
+    | 'isStandalone'
+    | 'poolNode'
+    | 'stopTimeoutMs'
+    | 'onActorEnded'
+    | 'heapMiB'
   >;
   readonly platform: ThreadPlatform;
   readonly stopTimeoutMs: number;

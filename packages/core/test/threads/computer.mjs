@@ -18,6 +18,11 @@ export default defineActor((context) => {
         Atomics.store(flags, at, 1);
         Atomics.notify(flags, at);
       },
+      /** Raises the first flag, and blocks until the second one is raised. */
+      block(flags) {
+        Atomics.store(flags, 0, 1);
+        Atomics.wait(flags, 1, 0, patienceMs);
+      },
       /** Blocks after each report until the app has counted it. */
       report: (heard, sizes) =>
         sizes.every((size, step) => {

@@ -1,0 +1,183 @@
+/** Pools that get more than they can do, in virtual time. */
+import {
+  type ActorContext,
+  type ActorRef,
+  type ActorSystem,
+  type CodedError,
+  defineActor,
+  type MethodCall,
+  methods,
+  type PoolOptions,
+  silentLog,
+  streams,
+} from '@quorate/core';
+import { expect, test } from 'vitest';
+import { simulateActors } from '../../src/index.ts';
+
+type Methods = { [Name in 'work' | 'obey']: (id: number, ms: number) => Promise<void> } & {
+  items(id: number, ms: number): AsyncGenerator<number>;
+};
+
+interface Scene {
+  readonly system: ActorSystem;
+  readonly pool: ActorRef<MethodCall<Methods>>;
+  readonly sleep: (ms: number) => Promise<void>;
+  /** Resolves with `answered`, or with the code of the error. */
+  readonly ask: (ms: number, timeoutMs?: number) => Promise<string>;
+  /** The ids of the messages that a handler has begun. */
+  readonly begun: Set<number>;
+}
+
+interface Load {
+  readonly pool?: PoolOptions;
+  readonly from?: 'app' | 'c';
+  readonly method?: keyof Methods;
+  /** How long a message takes. */
+  readonly ms: number;
+  /** The calls as a multiple of what the pool can do. */
+  readonly factor: number;
+}
+
+const outcomeOf = (ask: Promise<unknown>): Promise<string> =>
+  ask.then(
+    () => 'answered',
+    (error: CodedError) => error.code,
+  );
+const count = (outcomes: readonly string[], wanted: string): number =>
+  outcomes.filter((outcome) => outcome === wanted).length;
+
+/** The contexts of the actors that only send, by their nodes. */
+const senders = new Map<string, ActorContext>();
+const sender = defineActor((context) => {
+  senders.set(context.node, context);
+  return { receive() {} };
+});
+
+async function run(options: PoolOptions, workload: (scene: Scene) => Promise<void>): Promise<void> {
+  const begun = new Set<number>();
+  const worker = defineActor((context) => {
+    const work = (id: number, ms: number, signal?: AbortSignal): Promise<void> =>
+      new Promise((resolve, reject) => {
+        begun.add(id);
+        context.timers.after(ms, resolve);
+        signal?.addEventListener('abort', () => reject(signal.reason));
+      });
+    return {
+      receive: methods<Methods>({
+        work,
+        obey: (id, ms) => work(id, ms, context.abortSignal()),
+        async *items(id, ms) {
+          await work(id, ms);
+          yield id;
+        },
+      }),
+    };
+  });
+  const modules = { 'test:worker': worker, 'test:sender': sender };
+  await simulateActors(
+    { seed: 1, nodes: ['a', 'b', 'c'], log: silentLog, modules },
+    async (system, { sleep }) => {
+      const pool: Scene['pool'] = await system.pool('pool', 'test:worker', { nodes: ['a'], ...options });
+      const ask: Scene['ask'] = (ms, timeoutMs = 5_000) =>
+        outcomeOf(pool.ask(['work', -1, ms], { timeoutMs }));
+      await workload({ system, pool, sleep, ask, begun });
+    },
+  );
+}
+
+test.each<[string, Load]>([
+  ['one member', { ms: 500, factor: 1.2 }],
+  ['several members', { ms: 1_000, factor: 1.2, pool: { nodes: ['a', 'b', 'c'] } }],
+  ['concurrency', { ms: 1_000, factor: 2, pool: { nodes: ['a', 'b'], concurrency: 2 } }],
+  ['five times the load', { ms: 1_000, factor: 5 }],
+  ['messages that take most of their timeout', { ms: 3_500, factor: 3, pool: { concurrency: 4 } }],
+  ['handlers that obey their signal', { ms: 1_000, factor: 3, method: 'obey' }],
+  ['streams', { ms: 1_000, factor: 2, method: 'items' }],
+  ['an actor on another node', { ms: 1_000, factor: 3, from: 'c' }],
+])(
+  'an overloaded pool answers what it can, with %s',
+  (_, { pool: options = {}, from = 'app', method = 'work', ms, factor }) =>
+    run(options, async ({ system, sleep, begun }) => {
+      await system.spawn(`${from}/sender`, 'test:sender');
+      const pool = senders.get(from)?.actor('app/pool') as Scene['pool'];
+      const send = async (id: number): Promise<void> => {
+        if (method !== 'items') await pool.ask([method, id, ms]);
+        else for await (const item of streams(pool).items(id, ms)) expect(item).toBe(id);
+      };
+      const room = (30_000 / ms) * (options.nodes?.length ?? 1) * (options.concurrency ?? 1);
+      const calls = Math.round(room * factor);
+      const asks = [];
+      for (let id = 0; id < 2 * calls; id++) {
+        asks.push(outcomeOf(send(id)));
+        await sleep(30_000 / calls);
+      }
+      const outcomes = await Promise.all(asks);
+      // The queue has become too long within the first half.
+      const late = outcomes.slice(calls);
+      expect(count(late, 'answered')).toBeGreaterThan(0.9 * room);
+      expect(count(late, 'answered') + count(late, 'ERR_OVERLOADED')).toBeGreaterThan(0.9 * calls);
+      expect([...begun].filter((id) => outcomes[id] === 'ERR_OVERLOADED')).toEqual([]);
+    }),
+);
+
+test('tells and patient asks all run, while hasty asks between them are refused', () =>
+  run({}, async ({ pool, sleep, ask, begun }) => {
+    const [hasty, patient]: [Promise<string>[], Promise<string>[]] = [[], []];
+    for (let id = 0; id < 60; id++) {
+      pool.tell(['work', id, 300]);
+      patient.push(ask(300, 60_000));
+      hasty.push(ask(300, 2_000), ask(300, 2_000));
+      await sleep(1_000);
+    }
+    expect(count(await Promise.all(patient), 'answered')).toBe(60);
+    expect(begun.size).toBe(61);
+    // The time that the others leave is enough for 80.
+    expect(count(await Promise.all(hasty), 'answered')).toBeGreaterThan(70);
+  }));
+
+/** The quick messages have less time left than the slow one before them took, and yet enough. */
+async function expectBatchToFit({ ask }: Scene): Promise<void> {
+  const outcomes = await Promise.all([ask(3_000), ...Array.from({ length: 10 }, () => ask(10))]);
+  expect(count(outcomes, 'answered')).toBe(11);
+}
+
+test('a batch that fits its deadlines is not refused', () => run({}, expectBatchToFit));
+
+test.each([
+  ['is aborted in the queue', { signal: true }],
+  ['expires without having waited', { signal: false }],
+])('an ask that %s is no sign of overload', (_, { signal }) =>
+  run({}, async (scene) => {
+    const aborting = new AbortController();
+    const blocker = signal ? scene.ask(200) : scene.ask(200, 100);
+    const aborted = outcomeOf(scene.pool.ask(['work', 0, 0], { signal: aborting.signal }));
+    const batch = expectBatchToFit(scene);
+    aborting.abort();
+    await Promise.all([blocker, aborted, batch]);
+  }),
+);
+
+test('an ask that is late only because it has waited begins the overload', () =>
+  run({}, async ({ pool, ask }) => {
+    const before = [ask(2_000), ask(2_000, 3_000)];
+    const refused = pool.ask(['work', 0, 2_000]).catch((error: unknown) => error);
+    const last = ask(10);
+    expect(await Promise.all([...before, last])).toEqual(['answered', 'ERR_ASK_TIMEOUT', 'answered']);
+    expect(await refused).toMatchObject({
+      code: 'ERR_OVERLOADED',
+      message: expect.stringContaining('the pool is overloaded, and after 4000 ms in its queue'),
+      details: { address: 'app/pool', timeoutMs: 5_000 },
+    });
+  }));
+
+test.each([
+  ['runs', 5_000, 'answered'],
+  ['expires', 200, 'ERR_OVERLOADED'],
+])('an overload ends when the last ask of the queue %s', (_, timeoutMs, outcome) =>
+  run({}, async (scene) => {
+    const { ask } = scene;
+    const [, expired, last] = [ask(500), ask(10, 100), ask(10, timeoutMs)];
+    expect(await Promise.all([expired, last])).toEqual(['ERR_OVERLOADED', outcome]);
+    await expectBatchToFit(scene);
+  }),
+);
