@@ -4,6 +4,7 @@ import {
   type ActorRef,
   type ActorSystem,
   type CodedError,
+  calls,
   defineActor,
   type MethodCall,
   methods,
@@ -101,21 +102,21 @@ test.each<[string, Load]>([
       await system.spawn(`${from}/sender`, 'test:sender');
       const pool = senders.get(from)?.actor('app/pool') as Scene['pool'];
       const send = async (id: number): Promise<void> => {
-        if (method !== 'items') await pool.ask([method, id, ms]);
+        if (method !== 'items') await calls(pool)[method](id, ms);
         else for await (const item of streams(pool).items(id, ms)) expect(item).toBe(id);
       };
       const room = (30_000 / ms) * (options.nodes?.length ?? 1) * (options.concurrency ?? 1);
-      const calls = Math.round(room * factor);
+      const sent = Math.round(room * factor);
       const asks = [];
-      for (let id = 0; id < 2 * calls; id++) {
+      for (let id = 0; id < 2 * sent; id++) {
         asks.push(outcomeOf(send(id)));
-        await sleep(30_000 / calls);
+        await sleep(30_000 / sent);
       }
       const outcomes = await Promise.all(asks);
       // The queue has become too long within the first half.
-      const late = outcomes.slice(calls);
+      const late = outcomes.slice(sent);
       expect(count(late, 'answered')).toBeGreaterThan(0.9 * room);
-      expect(count(late, 'answered') + count(late, 'ERR_OVERLOADED')).toBeGreaterThan(0.9 * calls);
+      expect(count(late, 'answered') + count(late, 'ERR_OVERLOADED')).toBeGreaterThan(0.9 * sent);
       expect([...begun].filter((id) => outcomes[id] === 'ERR_OVERLOADED')).toEqual([]);
     }),
 );
