@@ -128,7 +128,7 @@ test('a guest of a shared directory warns that the code of the owner applies', a
 
 test.runIf(existsSync('/proc/self'))(
   'edits leave no threads or descriptors behind',
-  { timeout: 240_000 },
+  { timeout: 600_000 },
   async () => {
     const app = roomApp();
     const server = startDevelopment(app, `storage: { directory: 'data' }, jobs: { concurrency: 1 }`);

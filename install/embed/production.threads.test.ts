@@ -1,11 +1,13 @@
 // @module-tag slow
 /** `embed` in an esbuild bundle, whose output runs in another folder without the sources and without esbuild. */
-import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { cpSync, existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
 import { root } from '../../build/workspace.js';
-import type { App } from '../app.ts';
+import { freePorts } from '../../packages/bench/src/platform/free-ports.ts';
+import { App } from '../app.ts';
 import {
   commandLoop,
   emptyApp,
@@ -204,4 +206,42 @@ test('a CommonJS app runs state machines, and tasks on its event loop', async ()
     const group = await cluster.openGroup('sum', { stateMachine: 'sum' });
     return [await group.propose(3), await jobs.run(tasks['math/twice'], 4)];`);
   expect(results).toEqual([3, 8]);
+});
+
+test('a member keeps running while it lacks a quorum, so that a later one can start', async () => {
+  const app = emptyApp();
+  linkQuorate(app);
+  app.write('actors/.keep', '');
+  app.write('main.mjs', `import { buildModules, embed } from 'quorate/embed'; ${commandLoop}`);
+  const [a, b] = await freePorts(2);
+  const nodes = JSON.stringify({ a: `127.0.0.1:${a}`, b: `127.0.0.1:${b}` });
+  const member = `const member = (here, jobs) =>
+    embed({ nodes: ${nodes}, here, secret: '${randomBytes(32).toString('base64url')}', storage: { directory: here }, jobs });`;
+  const founders = startServer(app, 'main.mjs');
+  await founders.run(
+    `${member} await buildModules(); await Promise.all([member('a').open(), member('b').open()]);`,
+  );
+  await founders.end('SIGKILL');
+
+  const results = await startServer(app, 'main.mjs').run(`${member}
+    const alone = await member('a', { timeoutMs: 200 }).open().catch((error) => error.code);
+    return [alone, (await member('b').open()).cluster.here];`);
+  expect(results).toEqual(['ERR_NO_QUORUM', ['b']]);
+});
+
+test('an app that does not import quorate/embed loads none of it', async () => {
+  const code = `
+    import { Session } from 'node:inspector';
+    import 'quorate/services';
+    const urls = [];
+    const session = new Session();
+    session.connect();
+    session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));
+    session.post('Debugger.enable');
+    for (const url of urls) if (url.includes('/packages/services/')) console.log(url);`;
+  const loaded = await new App(root).node('--input-type=module', '--eval', code);
+  const text = loaded.map((url) => readFileSync(url.startsWith('file:') ? new URL(url) : url, 'utf8')).join();
+  // A comment names the source of each part of a bundle.
+  const has = (folder: string) => text.includes(`// src/${folder}/`);
+  expect({ actors: has('actors'), embed: has('embed') }).toEqual({ actors: true, embed: false });
 });

@@ -83,8 +83,12 @@ test.skipIf(isNative)('TypeScript where nothing can read it is refused, naming t
 test.each([
   ['ts', 'js'],
   ['mts', 'mjs'],
+  ['ts', 'mjs'],
+  ['js', 'mjs'],
+  ['mts', 'js'],
+  ['mjs', 'js'],
 ])('a module named .%s is found as .%s after a build', async (source, compiled) => {
-  const url = moduleWith(`built ${compiled}.${compiled}`, 'export default import.meta.url;');
+  const url = moduleWith(`built ${source} ${compiled}.${compiled}`, 'export default import.meta.url;');
   const named = `${url.slice(0, -compiled.length)}${source}?v=1`;
   expect((await loadModule(named))['default']).toContain(`.${compiled}`);
 });
