@@ -1,7 +1,7 @@
-// @module-tag long
-/** A session keeps the plans that it has made for tiny tables. They must still read only a few pages of large ones. */
+/** The routines read only a few pages, however many rows there are, or have been. */
 import { expect, test } from 'vitest';
-import { onRows, patient, Site } from './site.ts';
+import { skipJobs, startClerks } from './clerks.ts';
+import { eventually, onRows, patient, Site } from './site.ts';
 
 const [few, many] = [50, 50_000];
 const nowMs = 2e12;
@@ -27,8 +27,10 @@ const fill = (kind: number, home: number, from: number, to: number): string =>
     .map((rows) => `INSERT INTO quorate.actor_${rows} FROM generate_series(${from}, ${to}) n`)
     .join(';');
 
+// A session keeps the plans that it has made for tiny tables.
 test.each(['without', 'with'])(
   'each routine reads few buffers after its tables have grown a thousandfold, %s statistics',
+  { tags: ['long'] },
   async (statistics) => {
     await using site = new Site();
     const server = await site.server('autovacuum=off', 'fsync=off');
@@ -143,3 +145,53 @@ test.each(['without', 'with'])(
     }
   },
 );
+
+test('a message, a retry and a job pass over nothing that was done since a snapshot began', async () => {
+  await using site = new Site();
+  const server = await site.server('fsync=off', 'shared_preload_libraries=pg_stat_statements');
+  const { actors } = await startClerks(site, onRows(server), ['account']);
+  const at = (id: string) => actors.at(id, patient);
+  let count = 0;
+  const work = async (): Promise<void> => {
+    await at('buyer').post('account', 'hub', 'hear', 1, { reply: 'answered' });
+    await at('buyer').order(null);
+    count += 2;
+    await eventually(async () => expect((await actors.get('buyer', patient))?.heard).toHaveLength(count));
+  };
+  /** It leaves out the first searches, which move the cursors, and the rare ones from the start. */
+  const leastPages = async (): Promise<number> => {
+    const pages = [];
+    for (let left = 4; left > 0; left--) {
+      await server.sql('SELECT pg_stat_statements_reset()');
+      await work();
+      pages.push(
+        await server.sql(`SELECT sum(shared_blks_hit + shared_blks_read) / sum(calls) FROM pg_stat_statements
+          WHERE query ~ 'actor_exchange'`),
+      );
+    }
+    return Math.min(...pages.map(Number));
+  };
+  await server.sql('CREATE EXTENSION pg_stat_statements');
+  await work();
+  const before = await leastPages();
+
+  await (await site.session(server)).query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT 1');
+  // They stand for the work of other instances. Every other lane had failed, and a few rows fill a page.
+  const earlier = (table: string, columns: string, fields: string) => [
+    `INSERT INTO quorate.actor_${table} (kind, ${columns})
+      SELECT kind, ${fields} FROM quorate.actor_kinds, generate_series(1, 10000) n WHERE name = 'account'`,
+    `DELETE FROM quorate.actor_${table} WHERE id = 'hub'`,
+  ];
+  const [number, filler] = ["nextval('quorate.actor_messages_number_seq')", "repeat('x', 1800)"];
+  await server.sql(
+    ...earlier(
+      'lanes',
+      'id, lane, first, last, retry, bytes, count, claimer',
+      `'hub', gen_random_uuid(), ${number}, 0, n % 2 * n, 0, 1, ${filler}`,
+    ),
+    ...earlier('jobs', 'id, made, stage, trace', `'hub', 0, 0, ${filler}`),
+    `SELECT ${number} FROM generate_series(1, 100)`,
+    skipJobs('quorate'),
+  );
+  expect(await leastPages()).toBeLessThan(2 * before);
+});

@@ -9,6 +9,8 @@ import type {
   JobMoves,
   JobsReading,
   JobsRequest,
+  MailCursor,
+  MovedJobs,
   RowBacklogs,
   RowCollections,
   RowContents,
@@ -37,6 +39,7 @@ export interface RowRequest {
     readonly key?: Bytes;
     readonly spans?: readonly RowSpan[];
     readonly mail?: number;
+    readonly mailFrom?: MailCursor;
   }[];
   /** The time by which the retries of messages are due. */
   readonly nowMs?: number;
@@ -89,28 +92,57 @@ export interface RowBatch extends Partial<RowContents> {
 }
 
 /** Without a cursor, its part is skipped. */
-export interface RowPoll {
-  readonly kind: number;
+export interface ClaimCursors {
   readonly wakesFromMs: number | null;
   readonly lanesFromMs: number | null;
+}
+
+/**
+ * The work of a slow handler for which an instance has no room. It gets a mark, and the poll claims only so much of what has
+ * that mark. For an instance that does not name the mark, it is ordinary work whose claim has expired.
+ */
+export interface ShedPoll extends ClaimCursors {
+  readonly mark: string;
+  readonly most: number;
+  /** The actors whose wakes and lanes are to be marked. */
+  readonly wakes: readonly Bytes[];
+  readonly lanes: readonly (MailCursor & { readonly id: Bytes })[];
+}
+
+export interface RowPoll extends ClaimCursors {
+  readonly kind: number;
   /** Dropped collections are swept with the keys. */
   readonly keysFromMs: number | null;
   readonly wantsJobs: boolean;
+  readonly newJobsFrom: number;
   /** Whether other instances should get the wakes that this one has claimed in vain. */
   readonly yields: boolean;
+  readonly shed: readonly ShedPoll[];
+}
+
+/** `nextMs` is set if more are due within a second. */
+interface Claimed {
+  readonly ids: readonly Bytes[];
+  readonly fromMs: number;
+  readonly nextMs: number | null;
+}
+
+export interface RowClaims {
+  readonly wakes: Claimed | null;
+  /** The receivers of the claimed lanes, and for each where those are. */
+  readonly lanes: (Claimed & { readonly found: readonly MailCursor[] }) | null;
 }
 
 /** The answer to a `RowPoll`, with the cursors for the next. */
-export interface RowPollResult {
-  /** The claimed ones. `nextMs` is set if more are due within a second. */
-  readonly wakes: {
-    readonly ids: readonly Bytes[];
-    readonly fromMs: number;
-    readonly nextMs: number | null;
+export interface RowPollResult extends RowClaims {
+  /** One for each `ShedPoll`. It is empty if the routines know no marks. */
+  readonly shed: readonly RowClaims[];
+  readonly jobs: {
+    readonly hasWaiting: boolean;
+    readonly relayed: number;
+    /** The lowest provisional number from the cursor on. */
+    readonly firstNew?: number | null;
   } | null;
-  /** The receivers of the claimed lanes. */
-  readonly lanes: RowPollResult['wakes'];
-  readonly jobs: { readonly hasWaiting: boolean; readonly relayed: number } | null;
   readonly hasGarbage: boolean;
   readonly keys: { readonly fromMs: number; readonly hasMore: boolean } | null;
 }
@@ -132,8 +164,8 @@ export interface ActorRows {
   commit(batch: RowBatch): Promise<readonly Bytes[]>;
   /** It is linearizable. */
   readJobs(kind: number, request: JobsRequest): Promise<JobsReading>;
-  /** It is a commit. @returns the first number that it has given to a job */
-  moveJobs(kind: number, moves: JobMoves): Promise<number | null>;
+  /** It is a commit. */
+  moveJobs(kind: number, moves: JobMoves): Promise<MovedJobs>;
   /** Counts the waiting jobs of the kind, and the messages to these definitions. */
   measure(kind: number, names: readonly string[], large: RowBacklogs['jobs']): Promise<RowBacklogs>;
   /** Answers for the first of the kinds. @param nowMs an agreed time, if wakes or keys are wanted */

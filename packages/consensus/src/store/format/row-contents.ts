@@ -25,6 +25,15 @@ export interface RowCollections {
   ])[];
 }
 
+/**
+ * Where the search for the lanes of a receiver begins: at the number of a first message, and at the time of a retry. Null
+ * stands for no such lane.
+ */
+export interface MailCursor {
+  readonly number: number | null;
+  readonly retryMs: number | null;
+}
+
 /** The first messages of the lanes that need not wait for a retry. */
 export interface RowMail {
   readonly messages: readonly (readonly [
@@ -34,6 +43,8 @@ export interface RowMail {
     trace: string | null,
   ])[];
   readonly hasMore: boolean;
+  /** Where the first of these lanes are. */
+  readonly found: MailCursor;
 }
 
 /** A message as its sender stores it. */
@@ -80,8 +91,18 @@ export interface RowContents {
   }[];
 }
 
+/** No job that waits for its number has a provisional one below `from`. */
+export interface JobCursor {
+  readonly from: number;
+  /** Where it can go once these transactions have ended. */
+  readonly next: { readonly number: number; readonly writers: readonly string[] } | null;
+}
+
 /** Each step is safe to repeat. */
 export interface JobMoves {
+  /** These two are a `JobCursor`. The answer has a later one if `advance` is set, even to null. */
+  newJobsFrom?: number;
+  advance?: JobCursor['next'] | undefined;
   /** Whether the next new jobs get their numbers. */
   numbers?: boolean;
   /** The jobs up to this number have reached their queues. */
@@ -95,7 +116,15 @@ export interface JobMoves {
   settler?: string;
 }
 
+export interface MovedJobs {
+  /** The first number that was given to a job. */
+  readonly firstNumbered: number | null;
+  /** Null unless it was asked for, and the routines can provide it. */
+  readonly cursor: JobCursor | null;
+}
+
 export interface JobsRequest {
+  readonly newJobsFrom: number;
   readonly wantsWaiting: boolean;
   readonly awaitedAfter: readonly number[];
   /** The numbers of awaited jobs. */

@@ -1,8 +1,18 @@
 /** Translates collections, messages and jobs to and from the JSON of the routines, whose answers have bytes in base64. */
 
 import type { RowRequest } from '../format/actor-rows.ts';
-import type { JobRow, RowCollections, RowContents, RowMail, RowPost } from '../format/row-contents.ts';
+import type {
+  JobRow,
+  MailCursor,
+  RowCollections,
+  RowContents,
+  RowMail,
+  RowPost,
+} from '../format/row-contents.ts';
 import type { ActorRow } from '../format/row-views.ts';
+
+/** The routines of revision 1 do not say where they have found lanes. */
+export const anywhere: MailCursor = { number: 0, retryMs: 0 };
 
 /** The values of a statement follow each other in one binary parameter. */
 export class Values {
@@ -40,12 +50,13 @@ export function bytesOf(base64: string): string {
   return Buffer.from(base64, 'base64').toString('latin1');
 }
 
-export function encodeWanted({ id, key, spans, mail }: RowRequest['wanted'][number]): object {
+export function encodeWanted({ id, key, spans, mail, mailFrom }: RowRequest['wanted'][number]): object {
   return {
     id: bytea(id),
     key: key && bytea(key),
     spans: spans?.map((one) => ({ ...one, name: bytea(one.name), from: bytea(one.from), to: bytea(one.to) })),
     mail,
+    mailFrom,
   };
 }
 
@@ -87,6 +98,7 @@ export function decodeContent(item: RowCollections | RowMail): RowCollections | 
   if ('messages' in item)
     return {
       ...item,
+      found: item.found ?? anywhere,
       messages: item.messages.map(([number, body, ...rest]) => [number, bytesOf(body), ...rest]),
     };
   return {

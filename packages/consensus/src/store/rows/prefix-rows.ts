@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import type {
   ActorRows,
   RowBatch,
+  RowClaims,
   RowDefault,
   RowPoll,
   RowPollResult,
@@ -13,6 +14,7 @@ import type {
   JobMoves,
   JobsReading,
   JobsRequest,
+  MovedJobs,
   RowBacklogs,
   RowCollections,
   RowMail,
@@ -20,6 +22,7 @@ import type {
 import { floorAt } from '../log/breaks.ts';
 import { type ChangeFeed, hashesOf } from './change-feed.ts';
 import {
+  anywhere,
   bytea,
   bytesOf,
   decodeContent,
@@ -136,12 +139,17 @@ export class PrefixRows implements ActorRows {
     };
   }
 
-  moveJobs(kind: number, given: JobMoves): Promise<number | null> {
+  async moveJobs(kind: number, given: JobMoves): Promise<MovedJobs> {
     const values = new Values();
     // A queue may have seen numbers that were lost in a break, and would skip them.
     const floor = floorAt(this.#link.prefix, Number.POSITIVE_INFINITY);
     const moves = { ...given, floor, settled: given.settled?.map((one) => encodePost(one, values)) };
-    return this.#send({ routine: 'commit', request: { kind, moves }, bytes: values.bytes });
+    const moved = await this.#send<MovedJobs | number | null>({
+      routine: 'commit',
+      request: { kind, moves },
+      bytes: values.bytes,
+    });
+    return moved === null || typeof moved === 'number' ? { firstNumbered: moved, cursor: null } : moved;
   }
 
   async measure(kind: number, names: readonly string[], large: RowBacklogs['jobs']): Promise<RowBacklogs> {
@@ -159,11 +167,12 @@ export class PrefixRows implements ActorRows {
   }
 
   async poll(nowMs: number, kinds: readonly RowPoll[]): Promise<readonly RowPollResult[]> {
-    const results = await this.#send<RowPollResult[]>({ routine: 'poll', request: { nowMs, kinds } });
-    return results.map(({ wakes, lanes, ...rest }) => ({
-      wakes: wakes && { ...wakes, ids: wakes.ids.map(bytesOf) },
-      lanes: lanes && { ...lanes, ids: lanes.ids.map(bytesOf) },
-      ...rest,
+    const request = { nowMs, kinds: kinds.map(encodePoll) };
+    const results = await this.#send<RowPollResult[]>({ routine: 'poll', request });
+    return results.map((result) => ({
+      ...result,
+      ...claimsOf(result),
+      shed: result.shed?.map(claimsOf) ?? [],
     }));
   }
 
@@ -174,6 +183,26 @@ export class PrefixRows implements ActorRows {
 
 function encodeRequest(request: RowRequest) {
   return { ...request, wanted: request.wanted.map(encodeWanted) };
+}
+
+function encodePoll(poll: RowPoll): RowPoll {
+  const shed = poll.shed.map((one) => ({
+    ...one,
+    wakes: one.wakes.map(bytea),
+    lanes: one.lanes.map((lanes) => ({ ...lanes, id: bytea(lanes.id) })),
+  }));
+  return { ...poll, shed };
+}
+
+function claimsOf({ wakes, lanes }: RowClaims): RowClaims {
+  return {
+    wakes: wakes && { ...wakes, ids: wakes.ids.map(bytesOf) },
+    lanes: lanes && {
+      ...lanes,
+      ids: lanes.ids.map(bytesOf),
+      found: lanes.found ?? lanes.ids.map(() => anywhere),
+    },
+  };
 }
 
 function itemOf(item: SentReading['items'][number]): RowReading['items'][number] {

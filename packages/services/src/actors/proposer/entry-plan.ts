@@ -13,6 +13,7 @@ import {
 } from '../message.ts';
 import { type Actor, wakeTimeOf } from '../replicated/actor-table.ts';
 import { laneOf } from '../replicated/inbox.ts';
+import type { Run } from '../thread/ban-list.ts';
 import {
   type KeyedInput,
   type MessageInput,
@@ -45,7 +46,7 @@ export class EntryPlan {
   /** The actors whose timers and messages wait for a later entry. */
   waiting: Set<string> | undefined;
   /** See `ProposerState`. */
-  threadless: Set<string> | undefined;
+  threadless: Map<string, Run> | undefined;
   /** Whether work was left to an entry in flight. Only a later entry shows if that one was lost. */
   reliesOnInFlight = false;
   readonly #parts: EntryParts;
@@ -153,6 +154,22 @@ export class EntryPlan {
     return this.waiting?.has(toId) === true;
   }
 
+  /** The entry has ended at this slow task, so the later ones have got no thread either. */
+  noteEndAt(slow: Task): void {
+    const { threadless, tasks } = this;
+    if (threadless === undefined) return;
+    const seen = new Set([slow.id]);
+    for (const task of tasks.slice(tasks.indexOf(slow))) {
+      if (seen.has(task.id)) continue;
+      seen.add(task.id);
+      const suspect = this.#suspectOf(task, this.draft.peek(task.id).actor);
+      // Otherwise the actor has quick work to do first.
+      if (suspect === undefined) threadless.delete(task.id);
+      else threadless.set(task.id, suspect);
+    }
+    threadless.delete(slow.id);
+  }
+
   /** @throws CodedError if the arguments of a call cannot be encoded */
   request(): TurnRequest {
     const { wall, keepsDictionaries, migrations, bans } = this.#parts;
@@ -205,14 +222,11 @@ export class EntryPlan {
   #hasThread(task: Task, actor: Actor | undefined): boolean {
     const { slow } = this.#parts;
     const { threads } = this.#proposing;
-    const due = actor?.timers.filter(([, atMs]) => atMs <= this.facts.wallMs) ?? [];
-    const suspect = [...due.map(([name]) => runOf(task, name)), runOf(task)].find((run) =>
-      slow.isSuspect(run),
-    );
+    const suspect = this.#suspectOf(task, actor);
     if (suspect === undefined || threads === undefined) return true;
     const hasRoom = task.call !== undefined || (this.#suspects?.size ?? 0) < suspectsMax;
     const hasThread = hasRoom && slow.hasThreadFor(suspect, threads);
-    if (!hasThread) this.threadless?.add(task.id);
+    if (!hasThread) this.threadless?.set(task.id, suspect);
     if (!hasThread && task.message?.handler === suspect.name)
       this.#crowded = (this.#crowded ?? new Set<string>()).add(suspect.name);
     if (hasThread) this.#suspects = (this.#suspects ?? new Set<string>()).add(task.id);
@@ -223,6 +237,14 @@ export class EntryPlan {
         threadRetryMs,
       );
     return hasThread;
+  }
+
+  /** The first run of the task whose handler is known to be slow. */
+  #suspectOf(task: Task, actor: Actor | undefined): Run | undefined {
+    const due = actor?.timers.filter(([, atMs]) => atMs <= this.facts.wallMs) ?? [];
+    return [...due.map(([name]) => runOf(task, name)), runOf(task)].find((run) =>
+      this.#parts.slow.isSuspect(run),
+    );
   }
 
   #meet(turn: SlowTurn, task: Task, base: Actor | undefined): void {

@@ -5,6 +5,7 @@ import type { Actor } from '../replicated/actor-table.ts';
 import type { GroupState } from '../replicated/group-state.ts';
 import type { StoredRows } from '../replicated/pages/collections.ts';
 import type { Question } from '../thread/actor-collections.ts';
+import type { Run } from '../thread/ban-list.ts';
 
 type Messages = Iterable<[number, Message]>;
 
@@ -29,8 +30,8 @@ export interface ProposerState
   readonly wall: Readonly<Pick<WallTime, 'nowMs' | 'startMs'>>;
   /** Set if collections are not at hand. It returns the answer to a `Question`, and may call `answer` several times. */
   readonly fetchFor?: (question: Question, answer: (stored: StoredCollections) => unknown) => unknown;
-  /** If it is set, the proposer adds the actors whose slow handlers have to wait for a thread. */
-  readonly threadless?: Set<string>;
+  /** If it is set, the proposer adds the actors whose slow handlers have to wait for a thread, each with that run. */
+  readonly threadless?: Map<string, Run>;
   /** See `ActorTable`. */
   readonly actors: {
     readonly size: number;

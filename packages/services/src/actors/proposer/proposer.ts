@@ -100,7 +100,7 @@ export class Proposer implements EffectSource {
     return `cannot serve the actors "${mail.name}" (${failure.line})`;
   }
 
-  get slowTurns(): Pick<SlowTurns, 'actors' | 'graceMs'> {
+  get slowTurns(): Pick<SlowTurns, 'actors' | 'graceMs' | 'isSuspect' | 'roomFor'> {
     return this.#parts.slow;
   }
 
@@ -312,6 +312,7 @@ export class Proposer implements EffectSource {
     const baseTag = isAdmitted && !drafted.hasDiverged ? turns.draft.tagAfter(drafted) : undefined;
     const isRepeated = this.#parts.slow.isSuspect(run);
     this.#parts.slow.add(exchange, task, run, plan.facts, baseTag);
+    plan.noteEndAt(task);
     if (task.call) turns.postponeSlowCall(task, run, { retryMs: retryMsMin, ticket: plan.facts.tag });
     else turns.draft.hold(task.id);
     const line = `${describeHandler(run)} is slow: it takes more than ${slowHandlerMs} ms, during which its actor does nothing else. Enqueue a task for long work, or spread work on collections over the runs of a timer`;

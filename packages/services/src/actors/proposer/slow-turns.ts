@@ -132,6 +132,13 @@ export class SlowTurns {
     return running < threadsMax && threads.admitsSlow();
   }
 
+  /** How many waiting runs like this one an entry is likely to reach, given that it ends at its first slow turn. */
+  roomFor(run: Run, threads: HandlerThreads): number {
+    const suspect = this.#suspects.get(handlerOf(run));
+    if (suspect === undefined) return Number.POSITIVE_INFINITY;
+    return this.hasThreadFor(run, threads) ? 1 + suspect.quickRuns : 0;
+  }
+
   #quickActorsOf({ kind, name }: Run): Set<string> | undefined {
     return kind === 'method' ? this.#quickActors.get(name) : undefined;
   }

@@ -1,10 +1,11 @@
 /** Turns the `Effects` of a proposer into the rows of one commit. */
-import type { RowBatch, RowContents, RowHost } from '@quorate/consensus/internal';
+import type { MailCursor, RowBatch, RowContents, RowHost } from '@quorate/consensus/internal';
 import { type Actor, migrationsOf, noTimers } from '../replicated/actor-table.ts';
 import { type AddedKey, type Change, type Effects, holdingTag, tagOf } from '../replicated/effects.ts';
 import { bytesFrom, textKey } from '../replicated/pages/bytes.ts';
 import { patched } from '../replicated/patch.ts';
 import { addContents, type Claims } from './batch-contents.ts';
+import { earlierOf } from './mail-cursors.ts';
 import { packAnswer, packTimers } from './row-format.ts';
 import { dueTimeOf, type LoadedActor, type View } from './view.ts';
 
@@ -20,8 +21,8 @@ const keyGraceMs = 1_000;
 
 export class Batch {
   readonly rows: RowBatch & RowContents;
-  /** The actors that may have further messages to run. */
-  readonly withMail: string[] = [];
+  /** The actors that may have further messages to run, and where their lanes are. */
+  readonly withMail = new Map<string, MailCursor>();
   readonly #view: View;
   readonly #stamp: BatchOptions['stamp'];
   readonly #written: [LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]][] = [];
@@ -63,14 +64,14 @@ export class Batch {
       const change = byId.get(id);
       this.#add(loaded, change === undefined ? actor : changed(actor, change, tag), change);
       if (change !== undefined) addContents(this.rows, change, view, claims);
-      const keepsMail = !view.left.has(id) && hasMailAfter(loaded, change);
-      if (keepsMail) this.withMail.push(id);
+      const mail = view.left.has(id) ? undefined : mailAfter(loaded, change);
+      if (mail !== undefined) this.withMail.set(id, mail);
       // Another instance has changed the actor under a handler, which is a conflict even if nothing is written.
       if (entries?.discarded === 'changed') held.add(id);
       const isDone =
         change !== undefined ||
         view.left.has(id) ||
-        (isWake && !keepsMail && dueTimeOf(actor) > view.wall.nowMs);
+        (isWake && mail === undefined && dueTimeOf(actor) > view.wall.nowMs);
       const hasPlace = turn === 'own' || entries?.hasFetched;
       if (hasPlace && isDone && !held.has(id) && !entries?.discarded && !loaded.keepsTurn)
         this.rows.passed.push(textKey(id));
@@ -136,10 +137,12 @@ export class Batch {
   }
 }
 
-function hasMailAfter({ mail }: LoadedActor, change: Change | undefined): boolean {
-  if (mail === undefined) return false;
+function mailAfter({ mail }: LoadedActor, change: Change | undefined): MailCursor | undefined {
+  if (mail === undefined) return undefined;
   const [, , handled = [], failed = []] = change?.[5] ?? [];
-  return mail.hasMore || mail.count > handled.length + failed.length;
+  if (!mail.hasMore && mail.count <= handled.length + failed.length) return undefined;
+  // A retry that succeeds frees the rest of its lane, which may be older than all lanes that were ready.
+  return earlierOf(mail.found, { number: handled.length > 0 ? Math.min(...handled) : null, retryMs: null });
 }
 
 function changed(

@@ -17,6 +17,7 @@ import { outcomeOfJob } from '../replicated/message-queue.ts';
 import { firstJobs } from '../replicated/outbox.ts';
 import { textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
+import { JobCursors } from './job-cursors.ts';
 import { firstOf, Request } from './request.ts';
 import { postOf, unpackJob, unpackReplyTo } from './row-format.ts';
 import { Steps } from './steps.ts';
@@ -49,7 +50,10 @@ export class JobOutbox {
   /** These two wait until there is something to answer. The second has the number after which it looks. */
   readonly #forWaiting = new Map<Request<OutboxPage>, null>();
   readonly #forAwaited = new Map<Request<AwaitedPage>, number>();
+  readonly #cursors = new JobCursors();
   #hasNew = false;
+  /** An instance that only stands by commits nothing else with which its cursor could move. */
+  #movesCursor = false;
   #relayed = 0;
   /** The name of the last relay in this instance. */
   #ownMover: string | undefined;
@@ -65,13 +69,21 @@ export class JobOutbox {
     return this.#forWaiting.size + this.#forAwaited.size > 0;
   }
 
+  get newJobsFrom(): number {
+    return this.#cursors.newJobsFrom;
+  }
+
   noteEnqueued(): void {
     this.#hasNew = true;
     if (this.#forWaiting.size > 0) this.#steps.within(0);
   }
 
-  notePoll({ hasWaiting, relayed }: NonNullable<RowPollResult['jobs']>): void {
-    if ((hasWaiting && this.#forWaiting.size > 0) || relayed !== this.#relayed) this.#steps.within(0);
+  notePoll(found: NonNullable<RowPollResult['jobs']>): void {
+    const { hasWaiting, relayed } = found;
+    this.#cursors.notePoll(found);
+    this.#movesCursor = this.#cursors.lagsBehind(this.#relayed);
+    if ((hasWaiting && this.#forWaiting.size > 0) || relayed !== this.#relayed || this.#movesCursor)
+      this.#steps.within(0);
   }
 
   async query(query: JobQuery, deadlineMs: number, signal: AbortSignal | undefined): Promise<unknown> {
@@ -133,7 +145,8 @@ export class JobOutbox {
   async #step(): Promise<void> {
     const taken = firstBatch(this.#moves, ([, { settled }]) => settled?.[0]?.body.length ?? 0);
     try {
-      const firstNumbered = taken.length > 0 || this.#needsNumbers ? await this.#commit(taken) : null;
+      const commits = taken.length > 0 || this.#needsNumbers || this.#movesCursor;
+      const firstNumbered = commits ? await this.#commit(taken) : null;
       if (this.isAwaited || this.#lookups.size > 0) await this.#read(firstNumbered);
     } catch (error) {
       for (const [request] of taken) request.reject(error);
@@ -147,28 +160,35 @@ export class JobOutbox {
     const all = taken.map(([, moves]) => moves);
     const numbers = this.#needsNumbers;
     if (numbers) this.#hasNew = false;
-    const first = await host.rows.moveJobs(kind, {
+    this.#movesCursor = false;
+    const moves: JobMoves = {
       ...Object.assign({}, ...all),
       numbers,
       nowMs: time.now().startMs,
       relayed: Math.max(0, ...all.map(({ relayed = 0 }) => relayed)),
       settled: all.flatMap(({ settled = [] }) => settled),
       forgotten: all.flatMap(({ forgotten = [] }) => forgotten),
-    });
+    };
+    const { firstNumbered } = await this.#cursors.during(this.#relayed, (cursor) =>
+      host.rows.moveJobs(kind, { ...moves, ...cursor }),
+    );
     for (const [request] of taken) request.resolve();
-    return first;
+    return firstNumbered;
   }
 
   async #read(firstNumbered: number | null): Promise<void> {
     const { host, kind } = this.#parts;
     const [forWaiting, forAwaited] = [[...this.#forWaiting.keys()], [...this.#forAwaited]];
     const lookups = firstOf(this.#lookups, lookupsMax);
+    const awaitedAfter = forAwaited.map(([, after]) => this.#cursors.awaitedAfter(after));
     const reading = await host.rows.readJobs(kind, {
+      newJobsFrom: this.newJobsFrom,
       wantsWaiting: forWaiting.length > 0,
-      awaitedAfter: forAwaited.map(([, after]) => after),
+      awaitedAfter,
       wanted: lookups.map(([, number]) => number),
     });
     const { createdAtMs, settler, waiting } = reading;
+    this.#cursors.noteAwaited(awaitedAfter, reading);
     this.#hasNew ||= reading.hasNew;
     this.#relayed = reading.relayed;
     for (const [at, job] of reading.found.entries()) lookups[at]?.[0].resolve([job, settler]);

@@ -2,6 +2,7 @@
 import type {
   ActorRow,
   ActorRows,
+  MailCursor,
   RowCollections,
   RowMail,
   RowReading,
@@ -21,7 +22,7 @@ import { type LoadedActor, View } from './view.ts';
 export interface Need {
   readonly id: string;
   readonly key?: string | undefined;
-  readonly hasMail?: boolean;
+  readonly mail?: MailCursor | undefined;
   /** See `LoadedActor`. */
   readonly isWoken?: boolean;
 }
@@ -73,7 +74,7 @@ export class Loader {
         if (hasCollections) items.push([need, { id, spans: this.#missesOf(need)?.spans ?? [] }]);
       }
       if (need.key !== undefined) items.push([need, { id, key: textKey(need.key) }]);
-      else if (need.hasMail) items.push([need, { id, mail }]);
+      else if (need.mail) items.push([need, { id, mail, mailFrom: need.mail }]);
       return items.length;
     });
     const wanted = items.map((item) => item[1]);
@@ -101,8 +102,8 @@ export class Loader {
     }
   }
 
-  #missesOf({ id, isWoken, hasMail }: Need): Misses | undefined {
-    return this.#misses[isWoken || hasMail ? 'wakes' : 'calls'].get(id);
+  #missesOf({ id, isWoken, mail }: Need): Misses | undefined {
+    return this.#misses[isWoken || mail ? 'wakes' : 'calls'].get(id);
   }
 
   /** It is a load, so a handler that waits for entries keeps its turn. */
@@ -149,8 +150,8 @@ export class Loader {
   }
 }
 
-function addMail(view: View, loaded: LoadedActor, { messages, hasMore }: RowMail): void {
+function addMail(view: View, loaded: LoadedActor, { messages, hasMore, found }: RowMail): void {
   for (const [number, body, attempts, trace] of messages)
     view.messages.set(number, { message: unpackMessage(body), attempts, trace: trace ?? undefined });
-  loaded.mail = { count: messages.length, hasMore };
+  loaded.mail = { count: messages.length, hasMore, found };
 }

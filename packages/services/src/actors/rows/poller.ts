@@ -1,29 +1,38 @@
 /** Claims the due wakes and lanes of all definitions, sweeps them and looks for their jobs, with one statement at a time. */
-import type { RowHost, RowPoll, RowPollResult } from '@quorate/consensus/internal';
+import { createHash } from 'node:crypto';
+import type { MailCursor, RowClaims, RowHost, RowPoll, RowPollResult } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
-import { textOf } from '../replicated/pages/bytes.ts';
+import { textKey, textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
 import type { JobOutbox } from './job-outbox.ts';
 import { Steps } from './steps.ts';
-import type { WakeQueue } from './wake-queue.ts';
+import { threadlessMax, type WakeQueue } from './wake-queue.ts';
 
 export interface Polled {
   readonly name: string;
   readonly kind: number;
-  readonly wakes: Pick<WakeQueue, 'hasRoomForTimers' | 'hasRoomForMail'>;
+  readonly wakes: WakeQueue;
   /** Whether its code has lately been too old for an actor. */
   readonly yields: boolean;
-  readonly outbox: Pick<JobOutbox, 'isAwaited' | 'notePoll'>;
+  readonly outbox: Pick<JobOutbox, 'isAwaited' | 'newJobsFrom' | 'notePoll'>;
   wake(ids: readonly string[]): void;
-  deliver(id: string): void;
+  deliver(id: string, found?: MailCursor): void;
   noteFailure(line: string): void;
 }
 
-/** The first three are agreed times, and the others are by the monotonic clock. */
-interface Cursors {
+/** They are agreed times. */
+interface ClaimCursors {
   wakesFromMs: number;
   lanesFromMs: number;
+}
+
+interface Cursors extends ClaimCursors {
   keysFromMs: number;
+  /** Whether the next search for new jobs begins at the start. */
+  rewindsJobs: boolean;
+  /** The handlers of which this instance has shed work, until none of that is left. */
+  readonly shed: Map<string, ClaimCursors>;
+  /** These two are by the monotonic clock. */
   sweepAtMs: number;
   rewindAtMs: number;
 }
@@ -35,7 +44,7 @@ const pollMsMin = 5;
 const sweepEveryMs = 2_000;
 /** A commit that an outage has delayed can add rows behind the cursors. */
 const rewindEveryMs = 30_000;
-const rewound = { wakesFromMs: 0, lanesFromMs: 0, keysFromMs: 0 };
+const rewound = { wakesFromMs: 0, lanesFromMs: 0, keysFromMs: 0, rewindsJobs: true };
 
 export class Poller {
   readonly #host: RowHost;
@@ -51,7 +60,7 @@ export class Poller {
   }
 
   add(polled: Polled): void {
-    this.#cursors.set(polled, { ...rewound, sweepAtMs: 0, rewindAtMs: 0 });
+    this.#cursors.set(polled, { ...rewound, shed: new Map(), sweepAtMs: 0, rewindAtMs: 0 });
     this.#steps.within(0);
   }
 
@@ -78,11 +87,9 @@ export class Poller {
     const { startMs, isAgreed } = this.#time.now();
     const polled = [...this.#cursors];
     try {
-      const results = await rows.poll(
-        startMs,
-        polled.map((one) => this.#requestOf(...one, isAgreed)),
-      );
-      for (const [at, result] of results.entries()) this.#note(...(polled[at] as [Polled, Cursors]), result);
+      const polls = polled.map((one) => this.#requestOf(...one, isAgreed));
+      for (const [at, result] of (await rows.poll(startMs, polls)).entries())
+        this.#note(...(polled[at] as [Polled, Cursors]), polls[at] as RowPoll, result);
     } catch (error) {
       for (const [one] of polled) one.noteFailure(messageOf(error));
     }
@@ -91,37 +98,95 @@ export class Poller {
   /** As on the log, messages and jobs move even while the clocks do not agree. */
   #requestOf({ kind, wakes, yields, outbox }: Polled, cursors: Cursors, isAgreed: boolean): RowPoll {
     const nowMs = this.#host.clock.nowMs();
-    if (nowMs >= cursors.rewindAtMs)
+    if (nowMs >= cursors.rewindAtMs) {
       Object.assign(cursors, { ...rewound, rewindAtMs: nowMs + rewindEveryMs });
+      for (const handler of cursors.shed.keys())
+        cursors.shed.set(handler, { wakesFromMs: 0, lanesFromMs: 0 });
+    }
+    const unmarked = wakes.takeShed();
+    for (const handler of unmarked.keys())
+      if (!cursors.shed.has(handler))
+        cursors.shed.set(handler, { wakesFromMs: cursors.wakesFromMs, lanesFromMs: cursors.lanesFromMs });
     if (!wakes.hasRoomForMail || !wakes.hasRoomForTimers) this.#steps.within(pollEveryMs / 10);
+    if (wakes.hasShedMany) this.#steps.within(pollMsMin);
+    const claimsFrom = ({ wakesFromMs, lanesFromMs }: ClaimCursors, hasRoom: boolean) => ({
+      lanesFromMs: hasRoom && wakes.hasRoomForMail ? lanesFromMs : null,
+      wakesFromMs: hasRoom && isAgreed && wakes.hasRoomForTimers ? wakesFromMs : null,
+    });
     return {
       kind,
       yields,
+      ...claimsFrom(cursors, true),
       wantsJobs: outbox.isAwaited,
-      lanesFromMs: wakes.hasRoomForMail ? cursors.lanesFromMs : null,
-      wakesFromMs: isAgreed && wakes.hasRoomForTimers ? cursors.wakesFromMs : null,
+      newJobsFrom: cursors.rewindsJobs ? 0 : outbox.newJobsFrom,
       keysFromMs: isAgreed && nowMs >= cursors.sweepAtMs ? cursors.keysFromMs : null,
+      shed: Array.from(cursors.shed, ([handler, from]) => {
+        const [needs, most] = [unmarked.get(handler) ?? [], wakes.roomOf(handler)];
+        return {
+          mark: markOf(handler),
+          most,
+          ...claimsFrom(from, most > 0),
+          wakes: needs.flatMap(({ id, isWoken }) => (isWoken ? [textKey(id)] : [])),
+          lanes: needs.flatMap(({ id, mail }) => (mail ? [{ ...mail, id: textKey(id) }] : [])),
+        };
+      }),
     };
   }
 
-  #note(polled: Polled, cursors: Cursors, { wakes, lanes, keys, jobs, hasGarbage }: RowPollResult): void {
+  #note(polled: Polled, cursors: Cursors, poll: RowPoll, result: RowPollResult): void {
     if (!this.#cursors.delete(polled)) return;
     this.#cursors.set(polled, cursors);
+    const { wakes, lanes, keys, jobs, hasGarbage } = result;
     if (keys !== null) {
       cursors.keysFromMs = keys.fromMs;
       if (keys.hasMore || hasGarbage) this.#steps.within(pollMsMin);
       else cursors.sweepAtMs = this.#host.clock.nowMs() + sweepEveryMs;
     }
-    if (jobs !== null) polled.outbox.notePoll(jobs);
-    if (lanes !== null) {
-      cursors.lanesFromMs = lanes.fromMs;
-      for (const id of lanes.ids) polled.deliver(textOf(id));
-      if (lanes.nextMs !== null && !polled.yields) this.#steps.within(pollMsMin);
+    if (jobs !== null) {
+      cursors.rewindsJobs = false;
+      polled.outbox.notePoll(jobs);
     }
-    if (wakes === null) return;
-    cursors.wakesFromMs = wakes.fromMs;
-    if (wakes.ids.length > 0) polled.wake(wakes.ids.map(textOf));
+    passOn(polled, cursors, result);
+    this.#noteShed(polled, cursors, poll, result);
     // Work for newer code comes back, and must not keep the database busy.
-    if (wakes.nextMs !== null && !polled.yields) this.expect(wakes.nextMs);
+    if (polled.yields) return;
+    if (hasMore(lanes)) this.#steps.within(pollMsMin);
+    this.expect(wakes?.nextMs ?? Number.POSITIVE_INFINITY);
   }
+
+  #noteShed(polled: Polled, { shed }: Cursors, poll: RowPoll, result: RowPollResult): void {
+    for (const [at, [handler, cursors]] of [...shed].entries()) {
+      const claims = result.shed[at];
+      for (const id of [...(claims?.wakes?.ids ?? []), ...(claims?.lanes?.ids ?? [])])
+        polled.wakes.noteRecalled(textOf(id));
+      if (claims !== undefined) passOn(polled, cursors, claims);
+      if (claims === undefined || (claims.wakes?.nextMs === null && claims.lanes?.nextMs === null)) {
+        shed.delete(handler);
+        polled.wakes.noteDrained(handler);
+        continue;
+      }
+      // A list that has run empty shows that the handler has become quicker than the polls.
+      if (poll.shed[at]?.most === threadlessMax && (hasMore(claims.wakes) || hasMore(claims.lanes)))
+        this.#steps.within(pollMsMin);
+    }
+  }
+}
+
+function hasMore(claimed: RowClaims['wakes']): boolean {
+  return claimed !== null && claimed.nextMs !== null;
+}
+
+function passOn(polled: Polled, cursors: ClaimCursors, { wakes, lanes }: RowClaims): void {
+  if (lanes !== null) {
+    cursors.lanesFromMs = lanes.fromMs;
+    for (const [at, id] of lanes.ids.entries()) polled.deliver(textOf(id), lanes.found[at]);
+  }
+  if (wakes === null) return;
+  cursors.wakesFromMs = wakes.fromMs;
+  if (wakes.ids.length > 0) polled.wake(wakes.ids.map(textOf));
+}
+
+/** All instances give a handler the same mark. It is a hash, because PostgreSQL's text cannot hold every name. */
+function markOf(handler: string): string {
+  return `shed ${createHash('sha256').update(handler).digest('hex').slice(0, 12)}`;
 }

@@ -1,10 +1,11 @@
 /** The calls and wakes of one definition that wait for a round. The two kinds take turns. */
-import type { RowHost } from '@quorate/consensus/internal';
+import type { HandlerThreads, MailCursor, RowHost } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { type AnyCall, actorCommandKind, turnMs } from '../message.ts';
 import { keyedOutcomeOf, outcomeOf } from '../replicated/call-outcomes.ts';
 import type { Backlogs } from './backlogs.ts';
 import type { Loader, Need } from './loader.ts';
+import { MailCursors } from './mail-cursors.ts';
 import { firstOf, Request } from './request.ts';
 import type { RoundResult, RoundRunner } from './round.ts';
 import { Steps } from './steps.ts';
@@ -13,6 +14,7 @@ import type { WakeQueue } from './wake-queue.ts';
 
 export interface RoundQueueParts {
   readonly host: RowHost;
+  readonly threads: HandlerThreads;
   readonly loader: Loader;
   readonly backlogs: Backlogs;
   readonly runner: RoundRunner;
@@ -40,6 +42,7 @@ export class RoundQueue {
   readonly #steps: Steps;
   readonly #calls = new Set<WaitingCall>();
   readonly #wakes: WakeQueue;
+  readonly #cursors: MailCursors;
   #size = round.sizeMax;
   #pauseMs = 0;
   /** An instance with a slow link gets longer turns. */
@@ -48,6 +51,7 @@ export class RoundQueue {
   constructor(parts: RoundQueueParts) {
     this.#parts = parts;
     this.#wakes = parts.wakes;
+    this.#cursors = new MailCursors(parts.host.clock);
     this.#steps = new Steps(parts.host.clock, () => this.#step());
   }
 
@@ -74,14 +78,14 @@ export class RoundQueue {
     this.#steps.within(0);
   }
 
-  /** Messages wait for this actor. */
-  deliver(id: string): void {
-    this.#wakes.add({ id, hasMail: true });
+  /** Messages wait for this actor. @param found where their lanes are, unless this instance has just committed them */
+  deliver(id: string, found?: MailCursor): void {
+    this.#wakes.add({ id, mail: this.#cursors.of(id, found) });
     this.#steps.within(0);
   }
 
   async #step(): Promise<void> {
-    const { host, runner, onFailure } = this.#parts;
+    const { host, threads, runner, onFailure } = this.#parts;
     const beganAtMs = host.clock.nowMs();
     let [bytes, hasAdvanced, hasFailed] = [0, false, false];
     const calls = firstOf(this.#calls, this.#size, (call) => {
@@ -94,7 +98,11 @@ export class RoundQueue {
       hasFailed = true;
       for (const { request } of calls) request.reject(error);
     }
-    const wakes = this.#wakes.take(this.#size, runner.proposer.slowTurns.actors);
+    const { slowTurns } = runner.proposer;
+    const wakes = this.#wakes.take(this.#size, {
+      actors: slowTurns.actors,
+      roomFor: (run) => slowTurns.roomFor(run, threads),
+    });
     try {
       if (wakes.length > 0 || runner.proposer.mayLackDefaults)
         hasAdvanced = (await this.#runWakes(wakes)) || hasAdvanced;
@@ -111,7 +119,7 @@ export class RoundQueue {
     );
     this.#turnMs = within(turnMs, turnMsMax, Math.ceil(Math.max(3 * tookMs, 0.9 * this.#turnMs)));
     // A postponed task needs up to two steps to come back, and would otherwise run again and again.
-    runner.proposer.slowTurns.graceMs = this.#turnMs - turnMs;
+    slowTurns.graceMs = this.#turnMs - turnMs;
     this.#pauseMs = hasAdvanced ? 0 : within(pauseMsMin, pauseMsMax, this.#pauseMs + 1);
     if (this.#calls.size > 0 || !this.#wakes.isEmpty) this.#steps.within(this.#pauseMs);
   }
@@ -157,11 +165,16 @@ export class RoundQueue {
   async #runWakes(needs: readonly Need[]): Promise<boolean> {
     const [view, covered] = await this.#load(needs);
     for (const need of needs.slice(covered.length)) this.#wakes.add(need);
+    for (const { id, mail } of view.ready) if (mail !== undefined) this.#cursors.noteLoaded(id, mail.found);
     const { stored, lost, withMail } = await this.#run(view, []);
-    for (const id of withMail) this.#wakes.add({ id, hasMail: true });
-    for (const need of covered)
-      if (view.loaded.get(need.id)?.turn === 'other' || lost.has(need.id)) this.#wakes.add(need);
-    this.#wakes.shed(view.threadless);
+    for (const [id, found] of withMail) this.#wakes.add({ id, mail: this.#cursors.of(id, found) });
+    for (const need of covered) {
+      const { turn, mail } = view.loaded.get(need.id) ?? {};
+      if (turn === 'other' || lost.has(need.id))
+        this.#wakes.add(mail === undefined ? need : { ...need, mail: this.#cursors.of(need.id, mail.found) });
+    }
+    const { slowTurns } = this.#parts.runner.proposer;
+    for (const run of view.threadless.values()) if (slowTurns.isSuspect(run)) this.#wakes.awaitThread(run);
     return (
       stored.includes(true) ||
       view.ready.some(({ id, entries }) => entries?.discarded || !this.#wakes.has(id))

@@ -1,5 +1,5 @@
 /** The actors of one definition in rows. It answers the commands and queries of a group. */
-import type { RowContents, RowKind } from '@quorate/consensus/internal';
+import type { MailCursor, RowContents, RowKind } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import { type ActorQuery, type ActorView, isCall } from '../message.ts';
@@ -82,6 +82,7 @@ export class RowGroup implements RowKind, Polled {
     this.#runner = runner;
     this.#queue = new RoundQueue({
       host,
+      threads: parts.threads,
       loader,
       backlogs,
       runner,
@@ -140,8 +141,8 @@ export class RowGroup implements RowKind, Polled {
     this.#queue.wake(ids);
   }
 
-  deliver(id: string): void {
-    this.#queue.deliver(id);
+  deliver(id: string, found?: MailCursor): void {
+    this.#queue.deliver(id, found);
   }
 
   noteFailure(cause: string): void {
@@ -161,6 +162,7 @@ export class RowGroup implements RowKind, Polled {
 
   #noteRound({ left, ready, wall }: View): void {
     this.#noteLeft(left.values().next().value);
+    if (this.wakes.hasShedMany) this.#parts.poller.expect(wall.nowMs);
     this.#parts.poller.expect(
       Math.min(...ready.map(({ actor }) => dueTimeOf(actor)).filter((ms) => ms > wall.nowMs)),
     );

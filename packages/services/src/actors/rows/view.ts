@@ -1,5 +1,5 @@
 /** Some actors as one snapshot shows them. It is what a proposer reads in place of the state of a group. */
-import type { ActorRow } from '@quorate/consensus/internal';
+import type { ActorRow, MailCursor } from '@quorate/consensus/internal';
 import type { Message } from '../message.ts';
 import type { ProposerState } from '../proposer/proposer-state.ts';
 import { type Actor, wakeTimeOf } from '../replicated/actor-table.ts';
@@ -8,6 +8,7 @@ import type { ObstacleOf } from '../replicated/group-state.ts';
 import type { KnownKeys } from '../replicated/key-rules.ts';
 import { noRows, type StoredRows } from '../replicated/pages/collections.ts';
 import type { Answer } from '../replicated/pages/idempotency-keys.ts';
+import type { Run } from '../thread/ban-list.ts';
 import type { Moment } from './agreed-time.ts';
 import type { EntryFetcher } from './entry-fetcher.ts';
 
@@ -25,8 +26,8 @@ export interface LoadedActor {
   keepsTurn?: boolean;
   /** Only in a round, and if the definition has collections. */
   entries?: EntryFetcher;
-  /** How many of its messages were loaded, and whether others are ready too. */
-  mail?: { readonly count: number; readonly hasMore: boolean };
+  /** How many of its messages were loaded, whether others are ready too, and where their lanes are. */
+  mail?: { readonly count: number; readonly hasMore: boolean; readonly found: MailCursor };
 }
 
 export interface LoadedMessage {
@@ -42,7 +43,7 @@ export class View implements ProposerState {
   readonly messages = new Map<number, LoadedMessage>();
   /** The actors that this code is too old to run, each with the reason. */
   readonly left = new Map<string, string>();
-  readonly threadless = new Set<string>();
+  readonly threadless = new Map<string, Run>();
   readonly defaults: Defaults;
   readonly wall: Moment;
   readonly mail: ProposerState['mail'];

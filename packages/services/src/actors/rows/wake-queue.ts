@@ -1,17 +1,42 @@
-/** The actors whose timers or messages wait for a round. Each sort has its own room, so its backlog does not stop the other. */
+/**
+ * The actors whose timers or messages wait for a round. Each sort has its own room, so its backlog does not stop the other.
+ * Those that wait for the thread of a slow handler take neither room, and are loaded only when they can get one.
+ */
+import type { MailCursor } from '@quorate/consensus/internal';
+import { handlerOf, type Run } from '../thread/ban-list.ts';
 import type { Need } from './loader.ts';
+import { earlierOf } from './mail-cursors.ts';
 import { firstOf } from './request.ts';
 
+interface Threadless {
+  readonly handler: string;
+  readonly run: Run;
+  readonly isWoken: boolean;
+  mail: MailCursor | undefined;
+}
+
+/** See `SlowTurns`. */
+export interface SlowHandlers {
+  readonly actors: Iterable<string>;
+  roomFor(run: Run): number;
+}
+
 const roomMax = 1_024;
-/** So many keep the threads of slow handlers busy until a poll finds the rest again. */
-const threadlessMax = roomMax / 2;
+/** For each handler. So many keep its threads busy until the next poll brings more. */
+export const threadlessMax = 64;
 
 export class WakeQueue {
   readonly #timers = new Set<string>();
-  readonly #mail = new Set<string>();
+  readonly #mail = new Map<string, MailCursor>();
+  readonly #threadless = new Map<string, Threadless>();
+  /** The handlers whose lists have overflowed, with the actors that no poll has marked yet. */
+  readonly #shed = new Map<string, Need[]>();
+  /** While work of a handler is shed, newcomers line up behind it. Only these actors may enter the list. */
+  readonly #recalled = new Set<string>();
+  #takenWithPlace = new Set<string>();
 
   get isEmpty(): boolean {
-    return this.#timers.size + this.#mail.size === 0;
+    return this.#timers.size + this.#mail.size + this.#threadless.size === 0;
   }
 
   get hasRoomForTimers(): boolean {
@@ -22,36 +47,98 @@ export class WakeQueue {
     return this.#mail.size < roomMax;
   }
 
-  has(id: string): boolean {
-    return this.#timers.has(id) || this.#mail.has(id);
+  /** If so, a poll should mark them before their claims expire. */
+  get hasShedMany(): boolean {
+    return [...this.#shed.values()].some((needs) => needs.length >= threadlessMax);
   }
 
+  /** How many further actors may wait for the threads of this handler. */
+  roomOf(handler: string): number {
+    let room = threadlessMax;
+    for (const one of this.#threadless.values()) if (one.handler === handler) room--;
+    return room;
+  }
+
+  has(id: string): boolean {
+    return this.#timers.has(id) || this.#mail.has(id) || this.#threadless.has(id);
+  }
+
+  /** Whether its messages are going to be loaded soon. */
   hasMail(id: string): boolean {
     return this.#mail.has(id);
   }
 
-  add({ id, isWoken, hasMail }: Need): void {
-    if (isWoken) this.#timers.add(id);
-    if (hasMail) this.#mail.add(id);
+  add({ id, isWoken, mail }: Need): void {
+    const threadless = this.#threadless.get(id);
+    if (isWoken && !threadless?.isWoken) this.#timers.add(id);
+    if (mail === undefined) return;
+    if (threadless === undefined) this.#mail.set(id, earlierOf(mail, this.#mail.get(id)));
+    else threadless.mail = earlierOf(mail, threadless.mail);
   }
 
-  /** @param slow the actors in a slow turn. They come first, because its outcome soon expires. */
-  take(count: number, slow: Iterable<string>): Need[] {
-    const ids = new Set([...slow].filter((id) => this.has(id)));
-    const sorts = [firstOf(this.#timers, count), firstOf(this.#mail, count)];
+  /** The actors in a slow turn come first, because its outcome soon expires. */
+  take(count: number, slow: SlowHandlers): Need[] {
+    const released = new Set([...slow.actors].filter((id) => this.has(id)));
+    const counts = new Map<string, number>();
+    for (const [id, { handler, run }] of this.#threadless) {
+      const taken = counts.get(handler) ?? 0;
+      // The other half of a round is for quick work.
+      if (released.size >= count / 2 || taken >= slow.roomFor(run)) continue;
+      counts.set(handler, taken + 1);
+      released.add(id);
+    }
+    for (const id of released) this.#release(id);
+    const ids = new Set(released);
+    const sorts = [firstOf(this.#timers, count), firstOf(this.#mail.keys(), count)];
     // They alternate, because a load may cover only the first needs.
     for (let at = 0; sorts.some((sort) => at < sort.length); at++)
       for (const { [at]: id } of sorts) if (id !== undefined && ids.size < count) ids.add(id);
-    return Array.from(ids, (id) => ({
-      id,
-      isWoken: this.#timers.delete(id),
-      hasMail: this.#mail.delete(id),
-    }));
+    this.#takenWithPlace = new Set([...ids].filter((id) => this.#recalled.delete(id) || released.has(id)));
+    return Array.from(ids, (id) => ({ id, isWoken: this.#timers.delete(id), mail: this.#takeMail(id) }));
   }
 
-  /** Actors that wait for a thread must not take the room of quick ones. Their claims expire, so a poll finds them again. */
-  shed(threadless: Iterable<string>): void {
-    for (const id of threadless)
-      for (const sort of [this.#timers, this.#mail]) if (sort.size > threadlessMax) sort.delete(id);
+  /** Moves the work of an actor that this run holds up to the list of its handler, or sheds it. */
+  awaitThread(run: Run): void {
+    const { id } = run;
+    const before = this.#threadless.get(id);
+    this.#release(id);
+    // A slow timer holds up the messages of its actor, but a slow message no timer.
+    const isWoken = (run.kind === 'timer' || before?.isWoken === true) && this.#timers.delete(id);
+    const mail = this.#takeMail(id);
+    if (!isWoken && mail === undefined) return;
+    const handler = handlerOf(run);
+    const shed = this.#shed.get(handler);
+    const mayEnter = shed === undefined || before !== undefined || this.#takenWithPlace.has(id);
+    if (mayEnter && this.roomOf(handler) > 0) this.#threadless.set(id, { handler, run, isWoken, mail });
+    else if (shed === undefined) this.#shed.set(handler, [{ id, isWoken, mail }]);
+    else shed.push({ id, isWoken, mail });
+  }
+
+  /** The first of the shed actors of each handler. Their claims expire, so none is lost if the caller fails to mark them. */
+  takeShed(): Map<string, Need[]> {
+    return new Map(Array.from(this.#shed, ([handler, needs]) => [handler, needs.splice(0, roomMax)]));
+  }
+
+  /** A poll has claimed shed work of this actor, which is about to be added. */
+  noteRecalled(id: string): void {
+    this.#recalled.add(id);
+  }
+
+  /** A poll has found no further marked work of this handler. */
+  noteDrained(handler: string): void {
+    if (this.#shed.get(handler)?.length === 0) this.#shed.delete(handler);
+  }
+
+  #release(id: string): void {
+    const threadless = this.#threadless.get(id);
+    if (threadless === undefined) return;
+    this.#threadless.delete(id);
+    this.add({ id, ...threadless });
+  }
+
+  #takeMail(id: string): MailCursor | undefined {
+    const cursor = this.#mail.get(id);
+    this.#mail.delete(id);
+    return cursor;
   }
 }

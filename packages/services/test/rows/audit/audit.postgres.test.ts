@@ -30,7 +30,7 @@ test.concurrent.each([
     replacing(
       'actor_commit_1',
       'RETURN previous.result',
-      'DELETE FROM quorate.actor_commits WHERE writer = me AND number = n',
+      'DELETE FROM quorate.actor_commits WHERE writer = me AND number = own_number',
     ),
   ],
   [

@@ -1,9 +1,12 @@
 /** An actor that sends messages, enqueues jobs and keeps collections. */
+import { existsSync } from 'node:fs';
 import { collection, defineDurableActor } from '@quorate/services';
 import { runProgram } from '../../actors/collection-program.mjs';
 
 const block = (/** @type {number} */ ms) =>
   void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+/** It is slow until the file exists. */
+const linger = (/** @type {string} */ file) => block(existsSync(file) ? 0 : 70);
 const lines = /** @type {typeof collection<number, string>} */ (collection);
 
 export default defineDurableActor({
@@ -12,10 +15,12 @@ export default defineDurableActor({
     counts: /** @type {Record<string, number>} */ ({}),
     turns: 0,
     isOpen: false,
+    awaited: '',
   },
   collections: { one: lines(), other: lines() },
   tasks: { echo: new URL('../../actors/job-id.mjs', import.meta.url) },
   timers: {
+    linger: ({ state }) => linger(state.awaited),
     trim({ id, collections, setTimer, nowMs, send }) {
       if (collections.one.prune({ keep: 3 })) setTimer('trim', nowMs);
       else Object(send('account', id)).hear([...collections.one.range()].map(([key]) => key));
@@ -29,8 +34,13 @@ export default defineDurableActor({
     post({ id, state, send }, name, to, method, count = 1, options = {}) {
       for (let left = count; left > 0; left--) Object(send(name, to, options))[method]([id, state.turns++]);
     },
-    broadcast({ send }, method, count) {
-      for (let to = 0; to < count; to++) Object(send('account', `listener${to}`))[method]();
+    broadcast({ send }, method, count, word = null, name = 'listener') {
+      for (let to = 0; to < count; to++) Object(send('account', `${name}${to}`))[method](word);
+    },
+    linger: (_, file) => linger(file),
+    lingerLater({ state, nowMs, setTimer }, file) {
+      state.awaited = file;
+      setTimer('linger', nowMs);
     },
     hear: ({ state }, word) => state.heard.push(word),
     /** Unlike `hear`, it keeps the state small. A message out of order spoils the count of its sender. */

@@ -1,6 +1,7 @@
 /** The routines that make a commit count once, and keep the proof of it. */
 import { commitsKept } from './changes.ts';
 import { bytesAt, s } from './dialect.ts';
+import { advanceJobCursor } from './jobs.ts';
 
 const latest = `FROM ${s}.actor_commits c WHERE c.home = h AND c.writer = w.writer ORDER BY c.number DESC LIMIT 1`;
 const tidyEvery = 64;
@@ -37,28 +38,53 @@ BEGIN
     ORDER BY retired LIMIT 1024 FOR UPDATE SKIP LOCKED));
 END $$;
 
-CREATE FUNCTION ${s}.actor_commit_1(caller jsonb, request jsonb, bytes bytea) RETURNS json LANGUAGE plpgsql AS $$
+CREATE FUNCTION ${s}.actor_commit_1(caller jsonb, request jsonb, bytes bytea)
+RETURNS json LANGUAGE plpgsql AS $$
 DECLARE
-  h int := caller->>'home'; me text := caller->>'writer'; n bigint := caller->>'number'; here text := caller->'pass'->>'server';
-  agreed_ms bigint := coalesce((request->>'agreedMs')::bigint, 0); previous record; outcome json;
+  own_home int := caller->>'home';
+  me text := caller->>'writer';
+  own_number bigint := caller->>'number';
+  here text := caller->'pass'->>'server';
+  own_kind int := request->>'kind';
+  agreed_ms bigint := coalesce((request->>'agreedMs')::bigint, 0);
+  moves jsonb := request->'moves';
+  job_cursor json;
+  previous record;
+  outcome json;
 BEGIN
-  PERFORM ${s}.actor_confirm_1(h, me);
-  SELECT c.number, c.agreed, c.result INTO previous FROM ${s}.actor_commits c
-    WHERE c.home = h AND c.writer = me ORDER BY c.number DESC LIMIT 1;
-  IF previous.number >= n THEN RETURN previous.result; END IF;
-  IF request ? 'register' THEN outcome := to_json(${s}.actor_register_1(caller->>'cluster', request->>'register'));
-  ELSIF request ? 'remove' THEN outcome := ${s}.actor_remove_1((request->>'remove')::int);
-  ELSIF ${s}.actor_is_removed_1((request->>'kind')::int) THEN outcome := '"removed"';
-  ELSIF request ? 'moves' THEN outcome := to_json(${s}.actor_move_jobs_1((request->>'kind')::int, request->'moves', bytes));
-  ELSE outcome := ${s}.actor_store_1(me, request, bytes);
+  PERFORM ${s}.actor_confirm_1(own_home, me);
+  SELECT number, agreed, result
+  INTO previous
+  FROM ${s}.actor_commits
+  WHERE home = own_home AND writer = me
+  ORDER BY number DESC
+  LIMIT 1;
+  IF previous.number >= own_number THEN RETURN previous.result; END IF;
+  IF request ? 'register' THEN
+    outcome := to_json(${s}.actor_register_1(caller->>'cluster', request->>'register'));
+  ELSIF request ? 'remove' THEN
+    outcome := ${s}.actor_remove_1((request->>'remove')::int);
+  ELSIF ${s}.actor_is_removed_1(own_kind) THEN
+    outcome := '"removed"';
+  ELSIF moves IS NOT NULL THEN
+    outcome := to_json(${s}.actor_move_jobs_1(own_kind, moves, bytes));
+    -- It is part of a commit, because a fail-over could otherwise take back the number that it draws.
+    IF moves ? 'advance' THEN
+      ${advanceJobCursor};
+      outcome := json_build_object('firstNumbered', outcome, 'cursor', job_cursor);
+    END IF;
+  ELSE
+    outcome := ${s}.actor_store_1(me, request, bytes);
   END IF;
-  INSERT INTO ${s}.actor_commits VALUES (h, me, n, here, coalesce(nullif(agreed_ms, 0), previous.agreed, 0), outcome,
-    now(), NULL, ${bytesAt("request->'changed'")});
+  INSERT INTO ${s}.actor_commits
+  VALUES (own_home, me, own_number, here, coalesce(nullif(agreed_ms, 0), previous.agreed, 0), outcome, now(), NULL,
+    ${bytesAt("request->'changed'")});
   -- A writer that does not live long tidies up too.
-  IF n % ${tidyEvery} = 0 OR (agreed_ms > 0 AND previous.agreed = 0) THEN
-    DELETE FROM ${s}.actor_commits WHERE home = h AND writer = me AND server = here
-      AND number BETWEEN n - ${commitsKept + 2 * tidyEvery} AND n - ${commitsKept};
-    PERFORM ${s}.actor_retire_1(h, agreed_ms);
+  IF own_number % ${tidyEvery} = 0 OR (agreed_ms > 0 AND previous.agreed = 0) THEN
+    DELETE FROM ${s}.actor_commits
+    WHERE home = own_home AND writer = me AND server = here
+      AND number BETWEEN own_number - ${commitsKept + 2 * tidyEvery} AND own_number - ${commitsKept};
+    PERFORM ${s}.actor_retire_1(own_home, agreed_ms);
   END IF;
   RETURN outcome;
 END $$;`;

@@ -1,30 +1,69 @@
 /** The routines for messages. The sender's commit inserts a message and the receiver's deletes it, so there are no couriers. */
-import { bytesAt, claimMs, isLate, laneWaitMsMax, s } from './dialect.ts';
+import { bytesAt, claimMs, hint, indexStart, isLate, laneWaitMsMax, s } from './dialect.ts';
 
 const taken = `jsonb_to_recordset(taken) x (number bigint, retry bigint, error jsonb),
       LATERAL (SELECT ctid FROM ${s}.actor_messages o WHERE o.kind = k AND o.number = x.number LIMIT 1) place`;
 const sent = `jsonb_to_recordset(sent) x ("to" text, "toId" bytea, lane uuid, body jsonb, sender bytea, trace text,
       "isClaimed" boolean, attempts int, retry bigint, error jsonb)`;
-const lanesWith = (retry: string, limit: string): string =>
-  `(SELECT * FROM ${s}.actor_lanes WHERE kind = k AND id = receiver AND retry ${retry} ORDER BY retry, first LIMIT ${limit})`;
+const mailBytesMax = 2 ** 20;
+
+/** The first lanes of the actor `receiver` of the kind `own_kind`. The condition has to bound their `retry`. */
+export function lanesWhere(condition: string, limit: string | number): string {
+  return `FROM ${s}.actor_lanes
+      WHERE kind = own_kind AND id = receiver AND ${condition}
+      ORDER BY retry, first
+      LIMIT ${limit}`;
+}
 
 export const mail = `
 -- Returns a RowMail. Of a lane whose retry is due it reads only the first message, which is likely to fail again.
-CREATE FUNCTION ${s}.actor_read_mail_1(k int, receiver bytea, most int, t bigint) RETURNS json LANGUAGE plpgsql STABLE AS $$
-DECLARE l record; one record; items json[] := '{}'; room int := ${2 ** 20}; has_more boolean := false;
+-- Its hint is a MailCursor. A lane is always read from its first message, so no cursor can change the order within it.
+CREATE FUNCTION ${s}.actor_read_mail_1(k int, receiver bytea, most int, t bigint)
+RETURNS json LANGUAGE plpgsql STABLE AS $$
+DECLARE
+  own_kind ALIAS FOR k;
+  now_ms ALIAS FOR t;
+  given jsonb := coalesce(${hint}, '{"number": ${indexStart}, "retryMs": 1}');
+  from_number bigint := given->>'number';
+  from_retry bigint := given->>'retryMs';
+  waiting record;
+  message record;
+  items json[] := '{}';
+  room int := ${mailBytesMax};
+  has_more boolean := false;
 BEGIN
-  FOR l IN ${lanesWith('BETWEEN 1 AND t', 'most / 2')}
-    UNION ALL ${lanesWith(`> t + ${laneWaitMsMax}`, 'most / 2')}
-    UNION ALL ${lanesWith('= 0', 'most')}
+  -- These pass the deleted lanes, and leave the cursor at the first ones that exist.
+  from_number := (SELECT first ${lanesWhere('retry = 0 AND first >= from_number', 1)});
+  IF from_retry IS NOT NULL THEN
+    from_retry := greatest(from_retry, 1);
+    from_retry := (SELECT retry ${lanesWhere('retry BETWEEN from_retry AND now_ms', 1)});
+  END IF;
+  <<lanes>>
+  FOR waiting IN
+    (SELECT * ${lanesWhere('retry BETWEEN from_retry AND now_ms', 'most / 2')})
+    UNION ALL
+    (SELECT * ${lanesWhere(`retry > now_ms + ${laneWaitMsMax}`, 'most / 2')})
+    UNION ALL
+    (SELECT * ${lanesWhere('retry = 0 AND first >= from_number', 'most')})
   LOOP
-    has_more := has_more OR l.retry > 0;
-    FOR one IN SELECT * ${messagesOf('l')} LIMIT CASE WHEN l.retry = 0 THEN least(l.count, most) ELSE 1 END LOOP
-      items := array_append(items, json_build_array(one.number, encode(one.body, 'base64'), one.attempts, one.trace));
-      room := room - greatest(octet_length(one.body), ${2 ** 20} / most + 1);
-      IF room <= 0 OR ${isLate} THEN RETURN json_build_object('messages', items, 'hasMore', true); END IF;
+    has_more := has_more OR waiting.retry > 0;
+    FOR message IN
+      SELECT * ${messagesOf('waiting')}
+      LIMIT CASE WHEN waiting.retry = 0 THEN least(waiting.count, most) ELSE 1 END
+    LOOP
+      items := array_append(items,
+        json_build_array(message.number, encode(message.body, 'base64'), message.attempts, message.trace));
+      room := room - greatest(octet_length(message.body), ${mailBytesMax} / most + 1);
+      IF room <= 0 OR ${isLate} THEN
+        has_more := true;
+        EXIT lanes;
+      END IF;
     END LOOP;
   END LOOP;
-  RETURN json_build_object('messages', items, 'hasMore', has_more);
+  RETURN json_build_object(
+    'messages', items,
+    'hasMore', has_more,
+    'found', json_build_object('number', from_number, 'retryMs', from_retry));
 END $$;
 
 -- The kinds of the receivers by their names. A message to an unknown name waits until a definition is opened under it.

@@ -1,38 +1,64 @@
 /** The routines that read actors. They are STABLE, so all that one returns is from one snapshot. */
-import { isLate, s, settings } from './dialect.ts';
+import { giveHint, isLate, s, settings } from './dialect.ts';
 
 const actor = `json_build_array(a.version, a.tag, a.revision, a.migrations, encode(a.timers, 'base64'), encode(a.state, 'base64'))`;
 const actorBytes = 'octet_length(a.state) + octet_length(a.timers)';
 
 export const reads = `
 -- Answers for the first of the wanted items, and at least for three, which one call may need.
-CREATE FUNCTION ${s}.actor_read_1(request jsonb, turns jsonb DEFAULT '[]') RETURNS json LANGUAGE plpgsql STABLE AS $$
+CREATE FUNCTION ${s}.actor_read_1(request jsonb, turns jsonb DEFAULT '[]')
+RETURNS json LANGUAGE plpgsql STABLE AS $$
 DECLARE
-  k int := request->>'kind'; wanted record; item json; size int; items json[] := '{}'; room int := ${4 * 2 ** 20};
-  defaults_version text; defaults json;
+  own_kind int := request->>'kind';
+  wanted record;
+  item json;
+  size int;
+  items json[] := '{}';
+  room int := ${4 * 2 ** 20};
+  defaults_version text;
+  defaults json;
 BEGIN
-  FOR wanted IN SELECT * FROM jsonb_to_recordset(request->'wanted') w (id bytea, key bytea, spans jsonb, mail int) LOOP
+  FOR wanted IN
+    SELECT *
+    FROM jsonb_to_recordset(request->'wanted') w (id bytea, key bytea, spans jsonb, mail int, "mailFrom" jsonb)
+  LOOP
     -- An instance that waits for its turn asks often, and has no use for messages.
-    IF wanted.mail IS NOT NULL AND turns @> jsonb_build_array(jsonb_build_array(encode(wanted.id, 'base64'), false)) THEN
-      item := NULL; size := 0;
-    ELSIF wanted.spans IS NOT NULL OR wanted.mail IS NOT NULL THEN
-      item := CASE WHEN wanted.mail IS NULL THEN ${s}.actor_read_spans_1(k, wanted.id, wanted.spans)
-        ELSE ${s}.actor_read_mail_1(k, wanted.id, wanted.mail, (request->>'nowMs')::bigint) END;
+    IF wanted.mail IS NOT NULL
+      AND turns @> jsonb_build_array(jsonb_build_array(encode(wanted.id, 'base64'), false))
+    THEN
+      item := NULL;
+      size := 0;
+    ELSIF wanted.mail IS NOT NULL THEN
+      ${giveHint('wanted."mailFrom"')};
+      item := ${s}.actor_read_mail_1(own_kind, wanted.id, wanted.mail, (request->>'nowMs')::bigint);
+      size := pg_column_size(item);
+    ELSIF wanted.spans IS NOT NULL THEN
+      item := ${s}.actor_read_spans_1(own_kind, wanted.id, wanted.spans);
       size := pg_column_size(item);
     ELSIF wanted.key IS NULL THEN
-      SELECT ${actor}, ${actorBytes} INTO item, size FROM ${s}.actor_states a WHERE a.kind = k AND a.id = wanted.id;
+      SELECT ${actor}, ${actorBytes}
+      INTO item, size
+      FROM ${s}.actor_states a
+      WHERE a.kind = own_kind AND a.id = wanted.id;
     ELSE
-      SELECT to_json(encode(y.answer, 'base64')), octet_length(y.answer) INTO item, size
-        FROM ${s}.actor_keys y WHERE y.kind = k AND y.id = wanted.id AND y.key = wanted.key;
+      SELECT to_json(encode(answer, 'base64')), octet_length(answer)
+      INTO item, size
+      FROM ${s}.actor_keys
+      WHERE kind = own_kind AND id = wanted.id AND key = wanted.key;
     END IF;
     items := array_append(items, item);
     room := room - coalesce(size, 0);
     EXIT WHEN (room < 0 OR ${isLate}) AND cardinality(items) >= 3;
   END LOOP;
-  SELECT coalesce(sum(d.version), 0) INTO defaults_version FROM ${s}.actor_defaults d WHERE d.kind = k;
+  SELECT coalesce(sum(version), 0)
+  INTO defaults_version
+  FROM ${s}.actor_defaults
+  WHERE kind = own_kind;
   IF defaults_version <> request->>'defaultsVersion' THEN
-    defaults := to_json(ARRAY(SELECT json_build_array(d.migrations, encode(d.field, 'base64'), encode(d.value, 'base64'))
-      FROM ${s}.actor_defaults d WHERE d.kind = k));
+    defaults := to_json(ARRAY(
+      SELECT json_build_array(migrations, encode(field, 'base64'), encode(value, 'base64'))
+      FROM ${s}.actor_defaults
+      WHERE kind = own_kind));
   END IF;
   RETURN json_build_object('items', items, 'defaultsVersion', defaults_version, 'defaults', defaults);
 END $$;
@@ -51,16 +77,28 @@ BEGIN
 END $$;
 
 -- It only brings pages into the cache and returns nothing, so it needs no admission.
-CREATE FUNCTION ${s}.actor_warm_1(k int, pages jsonb) RETURNS void LANGUAGE plpgsql STABLE ${settings} AS $$
-DECLARE wanted record;
+CREATE FUNCTION ${s}.actor_warm_1(k int, pages jsonb)
+RETURNS void LANGUAGE plpgsql STABLE ${settings} AS $$
+DECLARE
+  own_kind ALIAS FOR k;
+  wanted record;
 BEGIN
-  FOR wanted IN SELECT * FROM jsonb_to_recordset(pages) w (id bytea, key bytea, spans jsonb, mail int, "isWake" boolean) LOOP
-    IF wanted."isWake" THEN PERFORM due FROM ${s}.actor_wakes WHERE kind = k AND id = wanted.id;
-    ELSIF wanted.spans IS NOT NULL THEN PERFORM ${s}.actor_read_spans_1(k, wanted.id, wanted.spans);
-    ELSIF wanted.mail IS NOT NULL THEN PERFORM ${s}.actor_read_mail_1(k, wanted.id, wanted.mail, NULL);
-    -- The concatenation reads a state that is stored apart from its row.
-    ELSIF wanted.key IS NULL THEN PERFORM state || timers FROM ${s}.actor_states WHERE kind = k AND id = wanted.id;
-    ELSE PERFORM expires FROM ${s}.actor_keys WHERE kind = k AND id = wanted.id AND key = wanted.key;
+  FOR wanted IN
+    SELECT *
+    FROM jsonb_to_recordset(pages) w (id bytea, key bytea, spans jsonb, mail int, "mailFrom" jsonb, "isWake" boolean)
+  LOOP
+    IF wanted."isWake" THEN
+      PERFORM due FROM ${s}.actor_wakes WHERE kind = own_kind AND id = wanted.id;
+    ELSIF wanted.spans IS NOT NULL THEN
+      PERFORM ${s}.actor_read_spans_1(own_kind, wanted.id, wanted.spans);
+    ELSIF wanted.mail IS NOT NULL THEN
+      ${giveHint('wanted."mailFrom"')};
+      PERFORM ${s}.actor_read_mail_1(own_kind, wanted.id, wanted.mail, NULL);
+    ELSIF wanted.key IS NULL THEN
+      -- The concatenation reads a state that is stored apart from its row.
+      PERFORM state || timers FROM ${s}.actor_states WHERE kind = own_kind AND id = wanted.id;
+    ELSE
+      PERFORM expires FROM ${s}.actor_keys WHERE kind = own_kind AND id = wanted.id AND key = wanted.key;
     END IF;
     EXIT WHEN ${isLate};
   END LOOP;
