@@ -59,6 +59,13 @@ export class App {
     return spawn(command, args, { ...options, stdio: ['ignore', 'pipe', 'inherit'] });
   }
 
+  /** Starts a line of shell as npm starts a script, but with no process in between. It gets its own process group. */
+  startScript(line: string, environment: NodeJS.ProcessEnv): ChildProcessByStdio<null, Readable, Readable> {
+    const PATH = [join(this.folder, 'node_modules/.bin'), this.#environment['PATH']].join(delimiter);
+    const options = { cwd: this.folder, env: { ...this.#environment, ...environment, PATH }, detached: true };
+    return spawn('sh', ['-c', `exec env ${line}`], { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
+  }
+
   /** The lines that a program prints. @throws if it fails or complains */
   async node(...args: readonly string[]): Promise<string[]> {
     const { stdout, stderr } = await this.run('node', ...args);

@@ -1,22 +1,21 @@
 /**
  * The guides on testing and on frameworks, followed in empty folders: their blocks of code are saved as files and run
- * with the tarball. Needs the npm registry. `npm run test:install` runs it.
+ * with the tarball. The sections on `embed` have their own file. Needs the npm registry. `npm run test:install` runs it.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../build/workspace.js';
 import { App } from './app.ts';
+import { Server } from './frameworks/server.ts';
 import { pageFiles } from './page-files.ts';
 import { pack } from './sources.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-frameworks-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const environment = { NO_COLOR: '1', NEXT_TELEMETRY_DISABLED: '1' };
+const environment = { NO_COLOR: '1' };
 const counter = readFileSync(join(root, 'examples/counter/counter.ts'), 'utf8');
 
 let tarball = '';
@@ -35,52 +34,6 @@ async function install(app: App, packages: string): Promise<void> {
 
 function copyFromManual(app: App, ...names: readonly string[]): void {
   for (const name of names) app.write(name, pageFiles().get(name) ?? expect.fail(`No block is ${name}.`));
-}
-
-interface Server {
-  /** Resolves with the body of the response, which must be a success. */
-  request(method: string, path: string, json?: string): Promise<string>;
-  /** What the process has printed so far. */
-  output(): string;
-  /** Sends SIGTERM, and resolves with the exit code. */
-  stop(): Promise<number | null>;
-}
-
-/** Runs Node with `args`, and waits until it prints the address on which it listens. */
-async function serve(app: App, directory: string, ...args: readonly string[]): Promise<Server> {
-  const env = {
-    ...environment,
-    PATH: process.env['PATH'],
-    HOSTNAME: '127.0.0.1',
-    PORT: '0',
-    DATA_DIRECTORY: directory,
-  };
-  const child = spawn(process.execPath, args, { cwd: app.folder, env });
-  const exited = once(child, 'exit');
-  async function stop(): Promise<number | null> {
-    child.kill();
-    return (await exited)[0];
-  }
-  onTestFinished(async () => void (await stop()));
-
-  let output = '';
-  const address = await new Promise<string>((resolve, reject) => {
-    for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (chunk) => {
-        output += chunk;
-        const [, printed] = output.match(/(http:\/\/127\.0\.0\.1:\d+)\s/) ?? [];
-        if (printed !== undefined) resolve(printed);
-      });
-    exited.then(() => reject(new Error(`The server exited:\n${output}`)), reject);
-  });
-  async function request(method: string, path: string, json?: string): Promise<string> {
-    const headers = { 'content-type': 'application/json' };
-    const response = await fetch(address + path, { method, headers, body: json ?? null });
-    const body = await response.text();
-    expect(response.status, output).toBe(200);
-    return body;
-  }
-  return { request, stop, output: () => output };
 }
 
 test('vitest runs the tests without configuration', async () => {
@@ -124,66 +77,9 @@ test('Express exits after SIGTERM, and has its keys at the next start', async ()
   const app = newApp('express');
   await install(app, 'express@5');
   copyFromManual(app, 'server.mjs');
-  const first = await serve(app, 'data', 'server.mjs');
+  const first = await Server.start(app, 'node server.mjs', { DATA_DIRECTORY: 'data' });
   await first.request('PUT', '/keys/user', '{"name":"Ann"}');
   expect(await first.stop()).toBe(0);
-  const second = await serve(app, 'data', 'server.mjs');
+  const second = await Server.start(app, 'node server.mjs', { DATA_DIRECTORY: 'data' });
   expect(await second.request('GET', '/keys/user')).toBe('{"name":"Ann"}');
-});
-
-describe('Next.js', () => {
-  const app = newApp('next');
-  const next = 'node_modules/next/dist/bin/next';
-  const onLoopback = ['--hostname', '127.0.0.1', '--port', '0'];
-
-  beforeAll(async () => {
-    const packages = 'next@16 react@19 react-dom@19 typescript@5 @types/node@20 @types/react@19';
-    await install(app, packages);
-    copyFromManual(app, 'next.config.mjs', 'lib/quorate.ts', 'actors/user.mjs', 'actors/greet.mjs');
-    copyFromManual(app, 'app/page.tsx', 'app/users/route.ts');
-    app.write('app/layout.jsx', 'export default ({ children }) => <html><body>{children}</body></html>;');
-  });
-
-  async function answersOnEveryRoute(server: Server): Promise<void> {
-    await server.request('POST', '/users', 'Ann');
-    await expect
-      .poll(() => server.request('GET', '/'), { timeout: 60_000, interval: 500 })
-      .toContain('Welcome, Ann');
-  }
-
-  test('`next build` starts no cluster, and `next start` keeps its data through a restart', async () => {
-    await app.run('node', next, 'build');
-    expect(existsSync(join(app.folder, 'data'))).toBe(false);
-    const first = await serve(app, 'data', next, 'start', ...onLoopback);
-    await answersOnEveryRoute(first);
-    await first.stop();
-    const second = await serve(app, 'data', next, 'start', ...onLoopback);
-    expect(await second.request('GET', '/')).toContain('Welcome, Ann');
-  });
-
-  test('the standalone output has every file that the threads load', async () => {
-    const config = pageFiles().get('next.config.mjs') ?? '';
-    app.write('next.config.mjs', config.replace('{', "{ output: 'standalone',"));
-    onTestFinished(() => app.write('next.config.mjs', config));
-    await app.run('node', next, 'build');
-    // Inside the project, Node would find a missing package in the folders above.
-    const standalone = newApp('standalone');
-    cpSync(join(app.folder, '.next/standalone'), standalone.folder, {
-      recursive: true,
-      verbatimSymlinks: true,
-    });
-    cpSync(join(app.folder, 'actors'), join(standalone.folder, 'actors'), { recursive: true });
-    await answersOnEveryRoute(await serve(standalone, join(standalone.folder, 'data'), 'server.js'));
-  });
-
-  test('`next dev` keeps its cluster when the module that started it is edited', async () => {
-    const server = await serve(app, 'dev-data', next, 'dev', ...onLoopback);
-    await answersOnEveryRoute(server);
-    app.write('lib/quorate.ts', `${pageFiles().get('lib/quorate.ts')}\nconsole.log('module reloaded');`);
-    const reloads = async (): Promise<string> => {
-      expect(await server.request('GET', '/')).toContain('Welcome, Ann');
-      return server.output();
-    };
-    await expect.poll(reloads, { timeout: 120_000, interval: 500 }).toContain('module reloaded');
-  });
 });

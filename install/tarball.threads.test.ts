@@ -9,7 +9,6 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { root, workspacePackages } from '../build/workspace.js';
 import { App } from './app.ts';
-import { pageFiles } from './page-files.ts';
 import { brokenReferences, filesIn } from './references.ts';
 import { pack } from './sources.ts';
 import {
@@ -145,10 +144,10 @@ test('a bundle that leaves it out runs', { tags: ['nightly'] }, async () => {
   await runsMain(app, [await bundleWithEsbuild(app, 'esm', '--external:quorate')]);
 });
 
-test('an actor hears from its task in an app that is bundled as the guide on frameworks says', {
+test('an actor hears from its task in an app that is bundled by the recipe of 0.6.0', {
   tags: ['nightly'],
 }, async () => {
-  for (const [name, code] of pageFiles()) if (/^(actors|lib)\//.test(name)) app.write(name, code);
+  cpSync(join(import.meta.dirname, 'frameworks/recipe-0.6.0'), app.folder, { recursive: true });
   const source = `
     import { getQuorate } from './lib/quorate.ts';
     const { cluster, users } = await getQuorate();

@@ -1,0 +1,28 @@
+/** A room that keeps its latest lines. After ten quiet seconds, a job sums up the conversation. */
+import { defineDurableActor } from 'quorate/services';
+import { authorLengthMax, type Line, textLengthMax } from '@/lib/lines';
+
+export default defineDurableActor({
+  state: { lines: [] as Line[], count: 0, summary: '' },
+  tasks: { summarize: new URL('./summarize.ts', import.meta.url) },
+  methods: {
+    say({ state, nowMs, setTimer }, author: string, text: string) {
+      const line = {
+        number: ++state.count,
+        author: author.slice(0, authorLengthMax),
+        text: text.slice(0, textLengthMax),
+      };
+      state.lines = [...state.lines, line].slice(-50);
+      state.summary = '';
+      setTimer('quiet', nowMs + 10_000); // replaces the former timer, and survives a restart
+    },
+  },
+  timers: {
+    quiet: ({ state, enqueue }) => enqueue('summarize', state.lines, { reply: 'summarized' }),
+  },
+  replies: {
+    summarized({ state }, reply) {
+      state.summary = reply.ok ? String(reply.value) : 'The summary has failed.';
+    },
+  },
+});

@@ -1,0 +1,238 @@
+/**
+ * Each section of the guide on frameworks, followed in an empty folder: its blocks of code and its scripts run with the
+ * tarball on Node 24. Needs Linux and the npm registry. `-t Nuxt` selects a framework.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { root } from '../build/workspace.js';
+import type { App } from './app.ts';
+import { patiently, Server } from './frameworks/server.ts';
+import { type Framework, frameworks, sharedFiles } from './frameworks/table.ts';
+import { npmInstall, Workshop } from './frameworks/workshop.ts';
+import { pageFiles } from './page-files.ts';
+
+interface Room {
+  readonly count: number;
+  readonly last: string;
+}
+
+/** After this time, the guide's timer and job are due. */
+const delayMs = 5_000;
+const { QUORATE_EDITS = '50' } = process.env;
+const edits = Number(QUORATE_EDITS);
+
+const workshop = new Workshop();
+const guide = readFileSync(join(root, 'docs/guides/frameworks.md'), 'utf8');
+const blockOf = (name: string): string => pageFiles().get(name) ?? expect.fail(`No block is ${name}.`);
+
+function scriptsOf({ name }: Framework): Record<'dev' | 'build' | 'start', string> {
+  const [, block] = guide.slice(guide.indexOf(`\n## ${name}\n`)).match(/^```json\n(.*?)^```/ms) ?? [];
+  return JSON.parse(`{${block}}`).scripts;
+}
+
+/** Saves a shared file as the framework's section says, after `edit`. */
+function writeShared(app: App, framework: Framework, name: string, edit = (code: string) => code): void {
+  const { usesSrc, importOf = (path) => path } = framework;
+  const code = edit(blockOf(name)).replaceAll(/(?<= from ')(@\/|\.)[^']+/g, importOf);
+  if (usesSrc) app.write(`src/${name}`, code.replace("folder: 'actors'", "folder: 'src/actors'"));
+  else app.write(name, code);
+}
+
+async function create(framework: Framework): Promise<App> {
+  const app = workshop.app(framework.name.toLowerCase());
+  const versions = (specifiers: readonly string[]) =>
+    Object.fromEntries(specifiers.map((specifier) => specifier.split(/(?<=.)@/)));
+  app.write('package.json', {
+    private: true,
+    type: 'module',
+    ...framework.manifest,
+    dependencies: {
+      ...versions([...framework.dependencies, 'pretty-ms@9']),
+      quorate: `file:${workshop.tarball}`,
+    },
+    devDependencies: versions([...framework.devDependencies, 'esbuild@*', '@types/node@24']),
+  });
+  for (const [name, content] of Object.entries(framework.template)) app.write(name, content);
+  for (const name of framework.files) app.write(name, blockOf(name));
+  for (const name of sharedFiles) writeShared(app, framework, name);
+  await app.run('npm', ...npmInstall);
+  return app;
+}
+
+async function say(server: Server, id: string, text: string): Promise<number> {
+  return JSON.parse(await server.request('POST', `/rooms/${id}`, JSON.stringify({ text }))).count;
+}
+
+async function stateOf(server: Server, id: string): Promise<Room> {
+  for await (const state of server.events<Room>(`/rooms/${id}`)) return state;
+  throw new Error('The stream ended without an event.');
+}
+
+describe.each(frameworks.map((framework) => [framework.name, framework] as const))('%s', (_, framework) => {
+  const scripts = scriptsOf(framework);
+  let app: App;
+  beforeAll(async () => {
+    app = await create(framework);
+  });
+
+  describe('in production', () => {
+    let deployed: App;
+    beforeAll(async () => {
+      await app.run('npm', 'exec', '--no', '--call', scripts.build);
+      deployed = workshop.deploy(app, framework.deployed);
+      if (!framework.deployed.includes('package-lock.json')) return;
+      // npm would keep esbuild, because it is also an optional peer.
+      await deployed.run('npm', ...npmInstall, '--omit=dev', '--omit=optional');
+    });
+
+    test('the build starts no cluster, and its output has no sources and no tools', () => {
+      expect(readdirSync(app.folder)).not.toContain('data');
+      const paths = readdirSync(deployed.folder, { recursive: true, encoding: 'utf8' });
+      const unwanted = /(^|\/)((room|tidy)\.ts|node_modules\/(esbuild|tsx|typescript))$/;
+      expect(paths.filter((path) => unwanted.test(path) && !path.includes('/quorate/examples/'))).toEqual([]);
+    });
+
+    test('after kill -9, a due timer and a pending job run without a request', async () => {
+      const data = workshop.data();
+      const first = await Server.start(deployed, scripts.start, data);
+      expect(await say(first, 'lobby', ' hello ')).toBe(1);
+      await first.kill();
+      expect(first.output()).not.toContain('Notice');
+      await sleep(delayMs);
+
+      const second = await Server.start(deployed, scripts.start, data);
+      await expect.poll(() => second.output(), patiently).toMatch(/Notice: lobby opened \d.*s ago/);
+      await expect.poll(() => second.output(), patiently).toMatch(/Notice: lobby fell quiet \d.*s ago/);
+      expect(await stateOf(second, 'lobby')).toEqual({ count: 1, last: 'hello' });
+    });
+
+    test('SIGTERM ends it within five seconds during a stream, and no acknowledged call is lost', async ({
+      annotate,
+    }) => {
+      const data = workshop.data();
+      const first = await Server.start(deployed, scripts.start, data);
+      let acknowledged = await say(first, 'lobby', 'hello');
+      let streamed = 0;
+      let isStopping = false;
+      const reader = (async () => {
+        for await (const { count } of first.events<Room>('/rooms/lobby')) streamed = count;
+      })().then(() => 'the stream has ended', String);
+      // Each writes until the shutdown rejects a call.
+      const writers = Array.from({ length: 4 }, async () => {
+        for (;;) {
+          const count = await say(first, 'lobby', 'again').catch(() => undefined);
+          if (count !== undefined) acknowledged = Math.max(acknowledged, count);
+          else if (isStopping) return;
+        }
+      });
+      onTestFinished(() => {
+        isStopping = true;
+      });
+      const streaming = expect.poll(() => streamed, patiently).toBeGreaterThan(20);
+      expect(await Promise.race([reader, streaming.then(() => 'streaming')])).toBe('streaming');
+
+      isStopping = true;
+      const startedAtMs = performance.now();
+      await first.stop();
+      const tookMs = Math.round(performance.now() - startedAtMs);
+      await Promise.all([reader, ...writers]);
+      expect(tookMs).toBeLessThan(5_000);
+
+      const { count } = await stateOf(await Server.start(deployed, scripts.start, data), 'lobby');
+      expect(count).toBeGreaterThanOrEqual(acknowledged);
+      await annotate(`ended after ${tookMs} ms, with ${acknowledged} calls acknowledged and ${count} stored`);
+    });
+  });
+
+  describe('in development', () => {
+    function edit(name: string, before: string, after: string): void {
+      expect(blockOf(name)).toContain(before);
+      writeShared(app, framework, name, (code) => code.replace(before, after));
+    }
+    const editActor = (suffix: string): void =>
+      edit('actors/room.ts', 'tidy(text)', `tidy(text) + '${suffix}'`);
+
+    async function serve(): Promise<Server> {
+      onTestFinished(() => {
+        for (const name of sharedFiles) writeShared(app, framework, name);
+      });
+      const server = await Server.start(app, `${scripts.dev} ${framework.devFlags ?? ''}`, workshop.data());
+      await storesAs(server, 'hello');
+      return server;
+    }
+
+    /** Some frameworks restart their server after an edit, and a request may fail meanwhile. */
+    async function storesAs(server: Server, expected: string): Promise<void> {
+      const stored = async (): Promise<string> => {
+        await say(server, 'lobby', 'hello');
+        return (await stateOf(server, 'lobby')).last;
+      };
+      await expect.poll(stored, patiently).toBe(expected);
+    }
+
+    test('edits of an actor, a helper and a task apply, a syntax error is corrected, and the data stays', async () => {
+      const server = await serve();
+      expect(await say(server, 'kept', 'before')).toBe(1);
+      const open = server.events<Room>('/rooms/kept');
+      await open.next();
+
+      editActor('!');
+      await storesAs(server, 'hello!');
+      // The stream has to end, so that a browser connects to the new cluster.
+      await expect(open.next().catch(() => ({ done: true }))).resolves.toMatchObject({ done: true });
+
+      edit('lib/tidy.ts', 'trim()', 'toUpperCase()');
+      await storesAs(server, 'HELLO!');
+
+      edit('actors/notify.ts', 'Notice', 'Memo');
+      let rooms = 0;
+      const afterNewRoom = (): Promise<string> =>
+        say(server, `new-${rooms++}`, '').then(() => server.output());
+      await expect.poll(afterNewRoom, { ...patiently, interval: 1_000 }).toMatch(/Memo: new-\d+ opened/);
+
+      const printed = server.output().length;
+      edit('actors/room.ts', 'tidy(text)', 'tidy(text');
+      const complaint = (): Promise<string> =>
+        say(server, 'lobby', '')
+          .then(String, String)
+          .then((answer) => answer + server.output().slice(printed));
+      await expect.poll(complaint, patiently).toContain('room.ts');
+      editActor('?');
+      await storesAs(server, 'HELLO?');
+
+      expect(await stateOf(server, 'kept')).toEqual({ count: 1, last: 'before' });
+    });
+
+    test(`${edits} edits leave no threads or descriptors behind`, async ({ annotate }) => {
+      const server = await serve();
+      /** The threads of tasks start on demand, so both counts come after a task. */
+      async function untilTaskRuns(room: string): Promise<void> {
+        await expect.poll(() => say(server, room, ''), patiently).toBeGreaterThan(0);
+        await expect.poll(() => server.output(), patiently).toContain(`${room} fell quiet`);
+      }
+      editActor('1');
+      await storesAs(server, 'hello1');
+      await untilTaskRuns('first');
+      const first = server.usage();
+
+      for (let count = 2; count <= edits; count++) {
+        editActor(String(count));
+        await storesAs(server, `hello${count}`);
+      }
+      await untilTaskRuns('last');
+      let last = first;
+      const growth = (): object => {
+        last = server.usage();
+        return {
+          threads: Math.max(0, last.threads - first.threads),
+          descriptors: Math.max(0, last.descriptors - first.descriptors),
+        };
+      };
+      await expect.poll(growth, { ...patiently, timeout: 60_000 }).toEqual({ threads: 0, descriptors: 0 });
+      expect(server.output()).not.toContain('MaxListenersExceededWarning');
+      await annotate(`after the first: ${JSON.stringify(first)}, after the last: ${JSON.stringify(last)}`);
+    });
+  });
+});

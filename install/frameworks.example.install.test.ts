@@ -1,0 +1,45 @@
+/** The Next.js example, copied from the installed package. Needs the npm registry, PostgreSQL and Chromium. */
+import { beforeAll, expect, test } from 'vitest';
+import { useBrowser } from '../examples/browse-example.ts';
+import { RealPostgres } from '../packages/consensus/test/platform/stores/postgres/real-postgres.ts';
+import type { App } from './app.ts';
+import { Server } from './frameworks/server.ts';
+import { npmInstall, Workshop } from './frameworks/workshop.ts';
+
+const workshop = new Workshop();
+const visit = useBrowser();
+let app: App;
+
+beforeAll(async () => {
+  app = workshop.app('example');
+  await app.run('tar', '-xzf', workshop.tarball, '--strip-components=3', 'package/examples/next');
+  await app.run('npm', ...npmInstall, workshop.tarball);
+  await app.run('npm', 'run', 'build');
+});
+
+test("two instances on PostgreSQL with rows show each other's lines, and the summary by the timer's job", async () => {
+  await using postgres = await RealPostgres.start();
+  const serve = () => Server.start(app, 'next start --hostname 127.0.0.1', { DATABASE_URL: postgres.url });
+  const [one, other] = await Promise.all([serve(), serve()]);
+  const [ann, bob] = [await visit(one.url, 'Ann'), await visit(other.url, 'Bob')];
+
+  for (const [writer, reader, author, text] of [
+    [ann, bob, 'Ann', 'Is <b>anyone</b> here?'],
+    [bob, ann, 'Bob', 'Yes, on the other instance.'],
+  ] as const) {
+    await writer.getByText('live', { exact: true }).waitFor();
+    await writer.getByLabel('Your name').fill(author);
+    await writer.getByLabel('Message').fill(text);
+    await writer.getByRole('button', { name: 'Send' }).click();
+    await reader.getByText(`${author} ${text}`).waitFor();
+  }
+
+  // The timer is in the database, so it does not need the instance that has set it.
+  await other.stop();
+  await bob.getByText('connecting…').waitFor();
+  await ann.getByText('Ann and Bob wrote 8 words.').waitFor();
+  expect(await ann.getByRole('listitem').count()).toBe(2);
+  const { QUORATE_SCREENSHOT: path } = process.env;
+  if (path !== undefined) await ann.screenshot({ path });
+  await one.stop();
+});

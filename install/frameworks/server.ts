@@ -1,0 +1,123 @@
+/** The process of an app's server, with the processes that it starts. */
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { expect, onTestFailed, onTestFinished } from 'vitest';
+import { freePorts } from '../../packages/bench/src/platform/free-ports.ts';
+import type { App } from '../app.ts';
+
+/** For `expect.poll`. A development server compiles for a long time on a busy machine. */
+export const patiently = { timeout: 90_000, interval: 200 };
+
+const host = '127.0.0.1';
+
+export class Server {
+  readonly url: string;
+  readonly #child: ChildProcess;
+  readonly #exited: Promise<unknown>;
+  #output = '';
+
+  private constructor(child: ChildProcess, port: number) {
+    this.url = `http://${host}:${port}`;
+    this.#child = child;
+    this.#exited = once(child, 'exit');
+    for (const stream of [child.stdout, child.stderr])
+      stream?.on('data', (chunk) => {
+        this.#output += chunk;
+      });
+  }
+
+  /** Runs a line of shell with a free port in `PORT`. It waits until that accepts connections, but sends no request. */
+  static async start(app: App, line: string, environment: NodeJS.ProcessEnv): Promise<Server> {
+    const [port = 0] = await freePorts(1);
+    const address = { HOST: host, HOSTNAME: host, PORT: String(port) };
+    const server = new Server(app.startScript(line, { ...address, ...environment }), port);
+    onTestFinished(() => server.kill());
+    onTestFailed(() => console.log(`${line} printed:\n${server.output().slice(-8_000)}`));
+    await expect.poll(async () => server.#hasExited() || (await accepts(port)), patiently).toBe(true);
+    expect(server.#hasExited(), `${line} has exited`).toBe(false);
+    return server;
+  }
+
+  /** What the processes have printed so far. */
+  output(): string {
+    return this.#output;
+  }
+
+  /** Resolves with the body of the response. @throws unless that is a success */
+  async request(method: string, path: string, json?: string): Promise<string> {
+    const headers = { 'content-type': 'application/json' };
+    const signal = AbortSignal.timeout(patiently.timeout);
+    const response = await fetch(this.url + path, { method, headers, body: json ?? null, signal });
+    const body = await response.text();
+    if (!response.ok) throw new Error(`status ${response.status}: ${body.slice(0, 500)}`);
+    return body;
+  }
+
+  /** Yields the data of each server-sent event, until the server ends the stream. */
+  async *events<Data>(path: string): AsyncGenerator<Data, void> {
+    const response = await fetch(this.url + path, { headers: { accept: 'text/event-stream' } });
+    expect(response.headers.get('content-type')).toContain('text/event-stream');
+    let rest = '';
+    for await (const text of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      const lines = (rest + text).split('\n');
+      rest = lines.pop() ?? '';
+      for (const line of lines) if (line.startsWith('data: ')) yield JSON.parse(line.slice('data: '.length));
+    }
+  }
+
+  /** Sends SIGTERM, and resolves with the exit code. */
+  async stop(): Promise<number | null> {
+    this.#child.kill();
+    await this.#exited;
+    return this.#child.exitCode;
+  }
+
+  /** Ends all its processes, as `kill -9` does. */
+  async kill(): Promise<void> {
+    for (const id of this.#processes()) unlessGone(() => process.kill(id, 'SIGKILL'));
+    await this.#exited;
+  }
+
+  /** The sums over its processes. */
+  usage(): { threads: number; descriptors: number } {
+    const count = (kind: string): number =>
+      this.#processes().reduce(
+        (sum, id) => sum + (unlessGone(() => readdirSync(`/proc/${id}/${kind}`).length) ?? 0),
+        0,
+      );
+    return { threads: count('task'), descriptors: count('fd') };
+  }
+
+  #hasExited(): boolean {
+    return this.#child.exitCode !== null || this.#child.signalCode !== null;
+  }
+
+  /** The ids in the process group that the start has made. */
+  #processes(): number[] {
+    const groupOf = (id: number): number =>
+      Number(readFileSync(`/proc/${id}/stat`, 'utf8').split(') ').at(-1)?.split(' ')[2]);
+    const ids = readdirSync('/proc').map(Number).filter(Number.isInteger);
+    return ids.filter((id) => unlessGone(() => groupOf(id)) === this.#child.pid);
+  }
+}
+
+/** A process can end at any moment. */
+function unlessGone<Result>(use: () => Result): Result | undefined {
+  try {
+    return use();
+  } catch {
+    return undefined;
+  }
+}
+
+async function accepts(port: number): Promise<boolean> {
+  const socket = connect(port, host);
+  return once(socket, 'connect')
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
+}

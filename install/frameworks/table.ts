@@ -1,0 +1,140 @@
+/** What the sections of the guide on frameworks say in prose, and what each framework's own template provides. */
+
+export interface Framework {
+  /** The heading of its section. */
+  readonly name: string;
+  readonly dependencies: readonly string[];
+  readonly devDependencies: readonly string[];
+  /** The files of a new project. */
+  readonly template: Readonly<Record<string, string | object>>;
+  /** Further fields of its manifest. */
+  readonly manifest?: object;
+  /** The blocks of its section. */
+  readonly files: readonly string[];
+  /** Whether the shared files lie under `src`. */
+  readonly usesSrc?: true;
+  /** Rewrites an import of the shared files. */
+  readonly importOf?: (path: string) => string;
+  /** What is deployed. With `package-lock.json`, the production dependencies are installed beside it. */
+  readonly deployed: readonly string[];
+  /** Keeps the development server on loopback, at the port of the test. */
+  readonly devFlags?: string;
+}
+
+export const sharedFiles = [
+  'actors/room.ts',
+  'actors/notify.ts',
+  'lib/tidy.ts',
+  'lib/quorate.ts',
+  'lib/rooms.ts',
+];
+
+const besideOutput = ['.quorate', 'package.json', 'package-lock.json'];
+const withAlias = {
+  strict: true,
+  skipLibCheck: true,
+  target: 'es2022',
+  module: 'esnext',
+  moduleResolution: 'bundler',
+  paths: { '@/*': ['./*'] },
+};
+
+export const frameworks: readonly Framework[] = [
+  {
+    name: 'Next.js',
+    dependencies: ['next@16', 'react@19', 'react-dom@19'],
+    devDependencies: ['typescript@5', '@types/react@19'],
+    template: {
+      'tsconfig.json': { compilerOptions: withAlias, include: ['**/*.ts', '.next/types/**/*.ts'] },
+      'app/layout.jsx': 'export default ({ children }) => <html><body>{children}</body></html>;',
+    },
+    files: ['next.config.mjs', 'instrumentation.ts', 'lib/start.ts', 'app/rooms/[id]/route.ts'],
+    deployed: ['.next/standalone'],
+    devFlags: '--hostname $HOST',
+  },
+  {
+    name: 'Nuxt',
+    dependencies: ['nuxt@4'],
+    devDependencies: [],
+    template: {
+      'nuxt.config.ts': `export default defineNuxtConfig({ compatibilityDate: '2026-01-01', devtools: { enabled: false } });`,
+      'app/app.vue': '<template><p>Rooms</p></template>',
+      'tsconfig.json': {
+        files: [],
+        references: ['app', 'server', 'shared', 'node'].map((part) => ({
+          path: `./.nuxt/tsconfig.${part}.json`,
+        })),
+      },
+    },
+    manifest: { scripts: { postinstall: 'nuxt prepare' } },
+    files: ['server/plugins/quorate.ts', 'server/routes/rooms/[id].ts'],
+    importOf: (path) => path.replace('@/', '~~/'),
+    deployed: ['.output'],
+    devFlags: '--host $HOST --port $PORT',
+  },
+  {
+    name: 'SvelteKit',
+    dependencies: [],
+    devDependencies: [
+      '@sveltejs/kit@3',
+      '@sveltejs/adapter-node@6',
+      '@sveltejs/vite-plugin-svelte@7',
+      'svelte@5',
+      'vite@8',
+    ],
+    template: {
+      'vite.config.js': `
+        import adapter from '@sveltejs/adapter-node';
+        import { sveltekit } from '@sveltejs/kit/vite';
+        export default { plugins: [sveltekit({ adapter: adapter() })] };`,
+      'tsconfig.json': { extends: '$app/tsconfig', include: ['src'] },
+      'src/app.html': '<html><head>%sveltekit.head%</head><body><div>%sveltekit.body%</div></body></html>',
+    },
+    manifest: { imports: { '#lib/*': './src/lib/*' } },
+    files: ['src/hooks.server.ts', 'src/routes/rooms/[id]/+server.ts'],
+    usesSrc: true,
+    importOf: (path) => path.replace('@/lib/tidy', '#lib/tidy.js'),
+    deployed: ['build', ...besideOutput],
+    devFlags: '--host $HOST --port $PORT',
+  },
+  {
+    name: 'NestJS',
+    dependencies: [
+      '@nestjs/common@12',
+      '@nestjs/core@12',
+      '@nestjs/platform-express@12',
+      'reflect-metadata@0.2',
+      'rxjs@7',
+    ],
+    devDependencies: ['@nestjs/cli@12', 'typescript@6'],
+    template: {
+      'nest-cli.json': { sourceRoot: 'src', compilerOptions: { deleteOutDir: true } },
+      'tsconfig.json': {
+        compilerOptions: {
+          strict: true,
+          skipLibCheck: true,
+          target: 'es2023',
+          module: 'nodenext',
+          experimentalDecorators: true,
+          emitDecoratorMetadata: true,
+          rootDir: './src',
+          outDir: './dist',
+          types: ['node'],
+        },
+        include: ['src'],
+      },
+    },
+    files: ['src/main.ts'],
+    usesSrc: true,
+    importOf: (path) => `${path.replace('@/', '../')}.js`,
+    deployed: ['dist', ...besideOutput],
+  },
+  {
+    name: 'Fastify',
+    dependencies: ['fastify@5'],
+    devDependencies: ['tsx@4'],
+    template: { 'tsconfig.json': { compilerOptions: withAlias } },
+    files: ['server.ts'],
+    deployed: ['dist', ...besideOutput],
+  },
+];
