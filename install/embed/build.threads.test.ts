@@ -85,7 +85,7 @@ test('a failed build names the file and the cure, and leaves the former output w
   await build();
   const former = outputOf(app);
   const mistakes = [
-    ['\nconst = 1;', 'actors/bad.ts:2:7: Expected identifier but found "="'],
+    ['\nconst = 1;', 'actors/bad.ts:2:7: Expected identifier but found "=". Correct the code'],
     [
       `import '@acme/mail/send';`,
       'actors/bad.ts:1:8: Could not resolve "@acme/mail/send". Run "npm install @acme/mail"',

@@ -15,7 +15,7 @@ export async function bundle(options: Esbuild.BuildOptions): Promise<Bundle> {
     return await esbuild.build({ ...options, write: false, metafile: true, logLevel: 'silent' });
   } catch (cause) {
     const { errors = [] } = cause as Partial<Esbuild.BuildFailure>;
-    const lines = errors.slice(0, shownErrorsMax).map(describe);
+    const lines = errors.slice(0, shownErrorsMax).map((error) => `${describe(error)}. ${cureOf(error)}`);
     if (errors.length > shownErrorsMax) lines.push(`and ${errors.length - shownErrorsMax} more errors`);
     const line = lines.join('\n') || `esbuild has failed: ${messageOf(cause)}`;
     throw new CodedError('ERR_MODULE_INVALID', line, { file: errors[0]?.location?.file });
@@ -38,17 +38,17 @@ function loadBundler(name: string): typeof Esbuild {
 
 export function describe({ text, location }: Esbuild.Message): string {
   const place = location === null ? '' : `${location.file}:${location.line}:${location.column + 1}: `;
-  const cure = cureOf(text, location?.file ?? '');
-  return `${place}${text}${cure === undefined ? '' : `. ${cure}`}`;
+  return `${place}${text}`;
 }
 
-function cureOf(text: string, file: string): string | undefined {
+function cureOf({ text, location }: Esbuild.Message): string {
   const [, missing] = /^Could not resolve "(.*)"$/.exec(text) ?? [];
   const [, unreadable] = /^No loader is configured for ".*" files: (.*)$/.exec(text) ?? [];
-  const owner = packageOf(unreadable ?? file);
-  if (owner !== undefined) return `Leave the package out of the build with --external ${owner}`;
+  const owner = packageOf(unreadable ?? location?.file ?? '');
+  if (owner !== undefined)
+    return `Leave the package out of the build with --external ${owner}, and with the option external of embed`;
   if (unreadable !== undefined) return 'Only JavaScript, TypeScript, JSON and text files can be imported';
-  if (missing === undefined) return undefined;
+  if (missing === undefined) return 'Correct the code there';
   if (/^[./]/.test(missing)) return 'Create the file, or correct the path';
   const name = packageNameOf(missing);
   if (!/^(@[\w.-]+\/)?\w[\w.-]*$/.test(name))

@@ -1,7 +1,7 @@
 /** `embed` on PostgreSQL, with the actors in rows. */
 import { expect, test } from 'vitest';
-import { RealPostgres } from '../../packages/consensus/test/platform/stores/postgres/real-postgres.ts';
-import { commandLoop, roomApp, startServer } from './room-app.ts';
+import { commandLoop, roomApp, startServer } from '../../../../install/embed/room-app.ts';
+import { RealPostgres } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
 
 test('each prefix has one cluster, which reloads and closes without failing a call in flight', async () => {
   await using postgres = await RealPostgres.start();
