@@ -85,25 +85,28 @@ describe.concurrent.each([
 
   test.sequential('a job whose commit is open while others pass reaches its queue before the next of its actor', async () => {
     await using site = new Site();
-    const postgres = onRows(server, { schema, prefix: '/searches' });
+    const address = await site.address(server);
+    const postgres = onRows(address, { schema, prefix: '/searches' });
     const enqueuer = await startClerks(site, postgres, ['account'], { relays: false });
     await at('courier').order(null);
     await heard('courier', 1);
-    const pass = async (): Promise<void> => {
+    let first: Promise<unknown> | undefined;
+    const begin = async (): Promise<void> => {
+      first = at('tortoise', enqueuer).order('first');
+    };
+    await holding('jobs', "new.id = 'tortoise' AND new.stage = 0", begin, async () => {
+      // The commit goes on without its instance, which would otherwise number the job itself.
+      address.leadTo(undefined);
       await server.sql(skipJobs(schema));
       await at('courier').order(null);
       await heard('courier', 2);
-    };
-    await holding(
-      'jobs',
-      "new.id = 'tortoise' AND new.stage = 0",
-      () => at('tortoise', enqueuer).order('first'),
-      pass,
-    );
+    });
     await at('tortoise').order('second');
     const outcomes = await heard<{ value: [input: string, id: string] }>('tortoise', 2);
     const numbers = new Map(outcomes.map(({ value: [input, id] }) => [input, Number(id.split('-').at(-1))]));
     expect(numbers.get('second')).toBe((numbers.get('first') ?? 0) + 1);
+    address.leadTo(server);
+    await first;
   });
 
   test.sequential('the rest of an old lane follows its retry', async () => {
