@@ -3,8 +3,8 @@
  *
  * Tables are data, and are created once. Routines are code, and have a *revision*, which has to rise with every change of
  * one, or the change would not reach existing schemas. Earlier releases go on calling them, later ones may have to use
- * them as they are, and one call may meet two revisions. So a routine keeps its parameters and the meaning of its JSON,
- * and a new field is optional in both directions.
+ * them as they are, and one call may meet two revisions. So a routine keeps its parameters with their names, the type of
+ * its result and the meaning of its JSON, and a new field is optional in both directions.
  */
 
 /** Stands for the name of the schema. */
