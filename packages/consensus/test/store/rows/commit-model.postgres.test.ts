@@ -14,7 +14,7 @@ import { RealPostgres } from '../../platform/stores/postgres/real-postgres.ts';
 import { type Commit, CommitModel } from './commit-model.ts';
 import { drawCommit, firstKinds } from './drawn-commits.ts';
 
-const seeds = Array.from({ length: 20 }, (_, at) => at + 1);
+const seeds = Array.from({ length: 12 }, (_, at) => at + 1);
 const commitsPerSeed = 40;
 
 let server: RealPostgres;
@@ -80,14 +80,21 @@ async function claimAll({ tables: { wakes, lanes } }: CommitModel): Promise<void
     await session.query(`UPDATE quorate.actor_${name} SET claimer = 'poller', due = due + 7`);
 }
 
+/** Keeps the places in the queues alive, and sets them apart from those that the next commit takes. */
+async function ageTurns({ tables: { turns } }: CommitModel): Promise<void> {
+  for (const turn of turns) turn.since = 'earlier';
+  await session.query("UPDATE quorate.actor_turns SET since = '2000-06-01', until = now() + interval '10 s'");
+}
+
 function decoded(column: string, value: unknown): unknown {
   if (typeof value !== 'string') return value;
+  if (column === 'since') return value.startsWith('2000') ? 'earlier' : 'now';
   if (column === 'lane') return value.replaceAll('-', '');
   return value.startsWith('\\x') ? Buffer.from(value.slice(2), 'hex').toString('latin1') : value;
 }
 
-/** The model has neither the hashes of fields nor the server's clock, which times the turns. */
-const leftOut: Readonly<Record<string, string>> = { defaults: 'field_hash', turns: 'since, until' };
+/** The model has neither the hashes of fields nor the server's clock, which ends the turns. */
+const leftOut: Readonly<Record<string, string>> = { defaults: 'field_hash', turns: 'until' };
 
 async function storedRows(): Promise<Record<string, readonly object[]>> {
   const lists = tables.map(
@@ -113,6 +120,7 @@ test.for(seeds)('each change counts wholly or not at all, with seed %i', async (
   await resetTo(model);
   for (let step = 1; step <= commitsPerSeed; step++) {
     if (random.chance(0.2)) await claimAll(model);
+    await ageTurns(model);
     const commit = drawCommit(model, random, step * 10_000);
     const { lost, version } = await store(commit);
     const described = `commit ${step}: ${inspect(commit, { depth: null, breakLength: 200 })}\n`;

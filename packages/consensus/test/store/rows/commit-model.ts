@@ -46,7 +46,7 @@ export interface Tables {
   jobs: (Owned &
     Record<'number' | 'made' | 'stage', number> &
     Record<'body' | 'reply' | 'trace', string | null>)[];
-  turns: (Owned & { writer: string })[];
+  turns: (Owned & { writer: string; since: 'earlier' | 'now' })[];
 }
 
 export interface Commit {
@@ -126,9 +126,10 @@ export class CommitModel {
     this.#send(batch, batch.sent.filter(counts));
     this.#take(batch, batch.taken.filter(counts));
 
-    for (const id of batch.passed) remove(turns, { kind, id, writer });
+    // A writer whose change has lost keeps its place in the queue, or takes one.
+    for (const id of batch.passed) if (counts({ id })) remove(turns, { kind, id, writer });
     for (const id of [...lost, ...batch.held])
-      if (!turns.some(having({ kind, id, writer }))) turns.push({ kind, id, writer });
+      if (!turns.some(having({ kind, id, writer }))) turns.push({ kind, id, writer, since: 'now' });
     return lost;
   }
 
