@@ -20,7 +20,8 @@ export async function expectJobsContinue(cluster: Cluster): Promise<void> {
       for (const id of [`${part}-lost-${losses}-a`, `${part}-lost-${losses}-b`]) {
         expect(await jobs.wait(id, patient)).toBe(later);
         // Those with six losses were running, and have lost that worker too.
-        expect(await jobs.get(id, patient)).toMatchObject({ attempts: losses === 6 ? 8 : losses + 1 });
+        const kept = losses === 6 ? 7 : losses;
+        expect(await jobs.get(id, patient)).toMatchObject({ losses: kept, attempts: kept + 1 });
       }
 
     const pending = () => actors.pending('ada', patient);
