@@ -217,3 +217,13 @@ test.concurrent('jobs that share a lost worker, their traces, and results that e
     expect(await jobs.get(`${part}-result`, patient)).toBeUndefined();
   }
 });
+
+test.concurrent('jobs that are on trial', async ({ expect, onTestFinished }) => {
+  const patient = { timeoutMs: 60_000 };
+  await using cluster = await startOnCopy('trials', 'raft', onTestFinished);
+  await using jobs = await Jobs.open(cluster, { ...patient, work: [] });
+  for (const id of ['early', 'late']) {
+    await expect(jobs.wait(id, patient)).rejects.toThrow('its worker was lost 10 times');
+    expect(await jobs.get(id, patient)).toMatchObject({ attempts: 10, losses: 10 });
+  }
+});

@@ -3,6 +3,7 @@
 import { pause } from '@quorate/core/internal';
 import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import { ServiceGroup } from '../../src/client/service-group.ts';
 import { commandKind } from '../../src/format/message.ts';
 import { callVersions } from '../../src/format/versions.ts';
@@ -116,7 +117,8 @@ test('a job that is alone on another worker of the dying process completes', () 
   }));
 
 test.each([
-  ['one worker', 60_000, 14, [{ concurrency: 8 }]],
+  // Each simulated minute costs most of a second.
+  ['one worker', isInCi ? 12_000 : 60_000, isInCi ? 12 : 14, [{ concurrency: 8 }]],
   ['three workers', 12_000, 12, [{ concurrency: 3 }, { concurrency: 3 }, { concurrency: 3 }]],
 ])(
   'a job that kills %s after %i ms fails, and its long and short neighbors do not',
