@@ -2,6 +2,8 @@
  * Bugs that Quorate once had, each planted by taking out its fix, and one for each check of the app's data. Each has a
  * seed and its plan in `planted-seeds.json`.
  */
+import type { Taken } from '../../../../services/src/format/job-messages.ts';
+import { queueCommandKind } from '../../../../services/src/format/queue-messages.ts';
 import { method, type Removal, rule } from '../../../../simulation/test/guards/removal.ts';
 import type { Plan } from '../../../src/commands/sim/lifecycle/plan.ts';
 
@@ -28,6 +30,54 @@ function stampsWithOwnClock(): readonly Removal[] {
       (read) => (self, peers) => read.call(self, isStamping ? [] : peers),
     ),
   ];
+}
+
+/**
+ * The rule of 0.6.0: while a worker holds a suspect on trial, or one has the next turn, all its tasks form a group that
+ * shrinks with the losses. Its commands are rewritten to those of that release.
+ */
+function suspectsLimitAllTasks(): Removal {
+  type Held = { readonly losses: number; readonly sinceMs: number };
+  const workers = new WeakMap<
+    object,
+    Map<number, { slots: number; next: number; held: Map<number, Held> }>
+  >();
+  return method(
+    'services/src/client/service-group.ts#ServiceGroup#propose',
+    (propose) => async (self, command, options) => {
+      if (command[0] !== queueCommandKind.workBeside) return propose.call(self, command, options);
+      const [, lease, reports, wanted, idle, queues, skipped] = command;
+      const byLease = workers.get(self) ?? new Map();
+      const worker = byLease.get(lease) ?? { slots: idle, next: 0, held: new Map() };
+      workers.set(self, byLease.set(lease, worker));
+      for (const [job, , , news] of reports) if (news[0] !== 'progress') worker.held.delete(job);
+      const isOnTrial = (sinceMs: number, losses: number) =>
+        self.clock.nowMs() - sinceMs < 10_000 * 2 ** (losses - 2);
+      const held: Held[] = [...worker.held.values()];
+      const onTrial = held.filter(({ sinceMs, losses }) => isOnTrial(sinceMs, losses));
+      const lossesMax = Math.max(1, worker.next, ...onTrial.map(({ losses }) => losses));
+      const size = Math.max(1, Math.floor(worker.slots / 4 ** (lossesMax - 1)));
+      const room = size - held.filter(({ sinceMs }) => isOnTrial(sinceMs, lossesMax)).length;
+      const count = lossesMax < 2 ? wanted : Math.max(0, Math.min(wanted, room));
+      if (count < wanted) await new Promise((resolve) => self.clock.after(100, resolve));
+      const former = [
+        queueCommandKind.workApart,
+        lease,
+        reports,
+        count,
+        idle,
+        queues,
+        skipped,
+        lossesMax,
+        true,
+      ];
+      const taken: Taken = await propose.call(self, former, options);
+      for (const { 0: job, 8: losses = 0 } of taken.assignments)
+        worker.held.set(job, { losses, sinceMs: self.clock.nowMs() });
+      worker.next = taken.suspect?.[0] ?? 0;
+      return taken;
+    },
+  );
 }
 
 /** A write in the form of version 1 ends the open transaction instead of waiting. Here it does neither. */
@@ -146,6 +196,12 @@ export const plantedBugs: readonly PlantedBug[] = [
     ],
     way: 'etcd',
     red: /job-\d+ has failed: .* cannot be loaded/,
+  },
+  {
+    bug: 'suspects hold up all other jobs',
+    removals: [suspectsLimitAllTasks()],
+    features: ['killedWorkers'],
+    red: /a job without losses has waited/,
   },
   {
     bug: 'a canary upgrades a shared directory while older processes run',

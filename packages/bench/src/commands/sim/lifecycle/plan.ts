@@ -28,6 +28,8 @@ export const featureShares = {
   takeOverLock: 0.3,
   /** On a store, the scratch files fill up or are damaged. */
   scratchFaults: 0.8,
+  /** After the faults, a worker with long jobs is killed repeatedly. */
+  killedWorkers: 0.2,
 };
 
 export const slowWorkWeights = { none: 5, handlers: 1, statements: 1, commands: 1 };

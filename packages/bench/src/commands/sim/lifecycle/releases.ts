@@ -20,6 +20,14 @@ export const journal = urlOf('journal');
 /** No such file exists, but the URL of a task has to be inside the app root. */
 export const taskOf = (release: number): URL => new URL(`../../../../task-${release}.js`, import.meta.url);
 
+export const reportUrl = new URL('report.js', taskOf(0));
+
+/** A long one runs until it is cancelled. */
+export const reportTask = defineTask(async (length: 'short' | 'long', { signal }) => {
+  if (length === 'long' && !signal.aborted)
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+});
+
 const task = defineTask((id: string, { put }) => put(`done/${id}`, true));
 
 /** Counts how often each id was proposed, and answers a command with the date of its entry. */
@@ -92,7 +100,7 @@ export function ordersOf(release: number, run: Run): DurableActorDefinition<Orde
 export function modulesOf(release: number, migrations: number, run: Run): Record<string, unknown> {
   const tasks = Array.from({ length: release + 1 }, (_, at) => [taskOf(at), task] as const);
   return {
-    ...simulatedWorkerModules(tasks),
+    ...simulatedWorkerModules([...tasks, [reportUrl, reportTask]]),
     [urlOf('orders').href]: ordersOf(release, run),
     [urlOf('checking').href]: accountsOf(release, run),
     [urlOf('savings').href]: accountsOf(release, run),

@@ -14,6 +14,7 @@ import {
   relyOnReplacement,
   resizeTo,
 } from './drills.ts';
+import { endureKilledWorkers } from './killed-workers.ts';
 import { endureLastingFault } from './lasting-fault.ts';
 import { MachinesSite } from './machines-site.ts';
 import { migrate } from './migration.ts';
@@ -126,6 +127,7 @@ async function operate<AnySite extends Site>(
     await drawWeighted(run.random, procedures)(operator);
   }
   await operator.finish();
+  if (run.has('killedWorkers')) await endureKilledWorkers(operator);
   if (run.plan.drill !== undefined) await checkGuarantees(operator, run.plan.drill);
 }
 
