@@ -35,6 +35,7 @@ test('a released version gets no further command or query', () => {
   expect(asNames(sent, 4)).toBe('35 58 59 60 hasJobsExcept');
   expect(asNames(sent, 5)).toBe('61 62');
   expect(asNames(sent, 6)).toBe('63 64 waitingModule');
+  expect(asNames(sent, 7)).toBe('65 nextSuspect unservedQueues');
 });
 
 test('a batch holds only commands of the first version, since its version is not that of its contents', () => {

@@ -2,7 +2,7 @@
  * Writes the folder `trials` for later versions to open, after a build. Its snapshot and its log each end with a job that is
  * on trial under version 8, and whose lease expires after the next start.
  */
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '@quorate/consensus';
@@ -10,7 +10,7 @@ import { servicesGroupName } from '@quorate/services';
 
 const kind = { grant: 3, enqueue: 50, workBeside: 66 };
 const directory = join(import.meta.dirname, 'trials', 'raft');
-const [snapshots, firstSnapshots] = [join(directory, 'a', 'snapshots'), `${directory}-snapshots`];
+const [node, beforeStop] = [join(directory, 'a'), `${directory}-before-stop`];
 const keepMs = 90 * 365 * 86_400_000;
 
 for (const part of ['early', 'late']) {
@@ -26,9 +26,9 @@ for (const part of ['early', 'late']) {
     await root.query(['readyJobs', [part]], { wait: true });
   }
   while ((await work(3_000)).rival?.[1] !== 'trial') await sleep(500);
+  // A stop writes a snapshot, and the late job has to stay in the log.
+  if (part === 'late') cpSync(node, beforeStop, { recursive: true });
   await cluster.stop();
-  if (part === 'early') cpSync(snapshots, firstSnapshots, { recursive: true });
 }
-rmSync(snapshots, { recursive: true });
-cpSync(firstSnapshots, snapshots, { recursive: true });
-rmSync(firstSnapshots, { recursive: true });
+rmSync(node, { recursive: true });
+renameSync(beforeStop, node);
