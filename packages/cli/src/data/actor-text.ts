@@ -29,8 +29,9 @@ export function collectionLines({ collections = [] }: ShownActor): string[] {
   return collections.map(({ name, size }) => `${name}: ${whole(size)} ${size === 1 ? 'entry' : 'entries'}`);
 }
 
-export function senderOf({ from, fromId }: PendingMessage): string {
-  return from === '' ? `job ${fromId}` : `${from} ${typedJson(fromId)}`;
+export function senderOf({ from, fromId, jobId }: PendingMessage): string {
+  if (from !== '') return `${from} ${typedJson(fromId)}`;
+  return jobId === undefined ? `the job whose id ends in -${fromId}` : `job ${jobId}`;
 }
 
 export function receiverOf({ to, toId }: PendingMessage): string {

@@ -40,6 +40,14 @@ export function outboxNameOf(name: string, createdAtMs: number): string {
   return `${name}-${createdAtMs.toString(36)}`;
 }
 
+export function idInOutbox(outbox: string, number: number | string): string {
+  return `${outbox}-${number}`;
+}
+
+export function numberInOutbox(id: string): number {
+  return Number(id.slice(id.lastIndexOf('-') + 1));
+}
+
 export const placeholderFolder = 'quorate-unknown-task/';
 
 /** The module of a durable actor's job whose relay lacks the task. No worker can load it, so the job waits. A stored format. */
@@ -216,6 +224,10 @@ export type QueueQuery =
   | readonly ['jobs', queue: string | null, state: JobState | null, after: number, limit: number]
   /** Waits until one of the jobs has finished or does not exist. */
   | readonly ['finishedJobs', ids: readonly string[]]
+  /** Waits for finished jobs of the outbox that have the `awaitedMark`, and answers with some as `FinishedJob`. */
+  | readonly ['outcomes', outbox: string, exceptNumbers: readonly number[]]
+  /** Answers with those of the numbers whose job has lost the `awaitedMark`, or does not exist. */
+  | readonly ['unmarkedJobs', outbox: string, numbers: readonly number[]]
   /** Waits until a worker of these queues can take a task. */
   | readonly ['readyJobs', queues: readonly string[]]
   /** Whether `workExcept` would find a task. */

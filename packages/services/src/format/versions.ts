@@ -108,6 +108,8 @@ export const callVersions: CallVersions = {
   nextSuspect: 7,
   unservedQueues: 7,
   isHeldBack: 8,
+  outcomes: 8,
+  unmarkedJobs: 8,
 };
 
 /** Every release has this version. */

@@ -24,7 +24,7 @@ import {
 import { boundsOf, type CollectionKey } from '../actors/replicated/pages/collection-keys.ts';
 import { restAfter } from '../actors/writes.ts';
 import { checkName } from '../format/limits.ts';
-import { outboxNameOf } from '../format/queue-messages.ts';
+import { idInOutbox, outboxNameOf } from '../format/queue-messages.ts';
 
 export interface ShownActor extends Omit<InspectedActor, 'state'> {
   readonly state: unknown;
@@ -100,7 +100,9 @@ export class ActorInspector {
       );
     const [stuck, all] = await Promise.all([read({ isStuck: true }), read({})]);
     const byNumber = new Map([...stuck.items, ...all.items].map((message) => [message.number, message]));
-    return { items: [...byNumber.values()].slice(0, limit).map(pendingMessageOf), hasMore: all.hasMore };
+    const messages = [...byNumber.values()].slice(0, limit);
+    const outbox = await this.#outboxFor(messages);
+    return { items: messages.map((message) => pendingMessageOf(message, outbox)), hasMore: all.hasMore };
   }
 
   /** The jobs whose outcome an actor awaits. Undefined if the replica is too old to tell. */
@@ -115,7 +117,7 @@ export class ActorInspector {
   async ownerOf(jobId: string): Promise<string | undefined> {
     const number = Number(actorJobId.exec(jobId)?.[2]);
     const owner = await this.#query<JobOwner | ActorCounts>(['counts', 'owner', number]);
-    if (!('id' in owner) || jobId !== `${outboxNameOf(this.name, owner.createdAtMs)}-${number}`)
+    if (!('id' in owner) || jobId !== idInOutbox(outboxNameOf(this.name, owner.createdAtMs), number))
       return undefined;
     return owner.id ?? undefined;
   }
@@ -124,13 +126,21 @@ export class ActorInspector {
   async drop(number: number): Promise<PendingMessage> {
     // Looking first also keeps the command out of the log of a definition with `version`, which has no messages.
     const [message] = await this.#query<WaitingMessage[]>(['messages', number - 1]);
+    const outbox = await this.#outboxFor(message === undefined ? [] : [message]);
     if (
       message?.number === number &&
       (await this.#group.propose([actorCommandKind.dropMessage, number], this.#limits))
     )
-      return pendingMessageOf(message);
+      return pendingMessageOf(message, outbox);
     const line = `no message ${number} is waiting in ${this.name}: it may have been delivered or dropped already`;
     throw new CodedError('ERR_NOT_FOUND', line, { name: this.name, number });
+  }
+
+  /** Undefined if none of the messages is the outcome of a job, or the replica is too old to tell. */
+  async #outboxFor(messages: readonly WaitingMessage[]): Promise<string | undefined> {
+    if (messages.every(({ from }) => from !== '')) return undefined;
+    const owner = await this.#query<JobOwner | ActorCounts>(['counts', 'owner', 0]);
+    return 'id' in owner ? outboxNameOf(this.name, owner.createdAtMs) : undefined;
   }
 
   async #first<Item>(

@@ -401,6 +401,8 @@ export class ServicesState {
       case 'job':
       case 'jobs':
       case 'finishedJobs':
+      case 'outcomes':
+      case 'unmarkedJobs':
       case 'readyJobs':
       case 'hasJobsExcept':
       case 'nextSuspect':

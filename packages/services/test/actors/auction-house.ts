@@ -6,7 +6,7 @@ import { type Circumstances, type SimulatedJobs, simulateJobs } from '../jobs/si
 export const patient = { timeoutMs: 200_000 };
 
 /** In `simulateJobs`, this is the module of the first task. */
-const mail = new URL('../compute/0', import.meta.url);
+const mail = new URL('../jobs/0', import.meta.url);
 
 export const auction = defineDurableActor({
   version: 1,

@@ -17,7 +17,7 @@ export const account = defineDurableActor({
     isFrozen: false,
   },
   // In `simulateJobs`, this is the module of the first task.
-  tasks: { work: new URL('../compute/0', import.meta.url) },
+  tasks: { work: new URL('../jobs/0', import.meta.url) },
   timers: { interest: ({ state }) => void state.balance++ },
   methods: {
     transfer({ id, state, send }, bank: string, to: string) {
@@ -45,7 +45,13 @@ export const account = defineDurableActor({
     payInterestAt: ({ setTimer }, atMs: number) => setTimer('interest', atMs),
     remove: ({ remove }) => remove(),
   },
-  replies: { keep: ({ state }, reply) => void state.replies.push(reply) },
+  replies: {
+    keep: ({ state }, reply) => void state.replies.push(reply),
+    keepUnlessFrozen({ state }, reply) {
+      if (state.isFrozen) throw new Error('it is frozen');
+      state.replies.push(reply);
+    },
+  },
 });
 
 export const openBank = (client: GroupSource, name: string, jobs?: Jobs) =>

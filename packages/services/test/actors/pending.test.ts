@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { ActorInspector } from '../../src/inspection/actor-inspector.ts';
 import { patient } from './auction-house.ts';
-import { type Banks, simulateBanks } from './bank.ts';
+import { type Banks, openBank, simulateBanks } from './bank.ts';
 
 const calm = (run: (banks: Banks) => Promise<void>) =>
   simulateBanks({ algorithm: 'raft', seed: 1, faults: false }, run);
@@ -40,6 +40,21 @@ test('an actor has its own timers, messages and awaited jobs, and keeps the jobs
     const ids = ['1', '2', '3'].map((number) => pending.jobs[0]?.id.replace(/3$/, number) ?? '');
     const owners = [...ids, 'left-00000000-3'].map((id) => inspector.ownerOf(id));
     expect(await Promise.all(owners)).toEqual(['b', undefined, 'a', undefined]);
+  }));
+
+test('the stuck outcome of a job names an id that finds the job', () =>
+  calm(async ({ cluster, left, group, open, task }) => {
+    task((input: string) => input);
+    const jobs = await open();
+    await using _relay = await openBank(cluster, 'left', jobs);
+    await left.at('a').freeze(true);
+    await left.at('a').work('paid', { reply: 'keepUnlessFrozen' });
+    await cluster.sleep(3_000);
+    const { messages } = await left.pending('a');
+    expect(messages).toMatchObject([{ kind: 'reply', error: 'it is frozen' }]);
+    expect(await jobs.get(String(messages[0]?.jobId))).toMatchObject({ result: 'paid' });
+    const inspector = new ActorInspector('left', await group('left'), patient);
+    expect((await inspector.messages(10)).items).toMatchObject([{ jobId: messages[0]?.jobId }]);
   }));
 
 test('the lists end at 100, and jobs are found behind several batches of others', () =>

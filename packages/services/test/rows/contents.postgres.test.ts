@@ -5,7 +5,9 @@ import type { PostgresOptions } from '@quorate/consensus';
 import { seededRandom } from '@quorate/core';
 import { DurableActors, enableTracing, Jobs } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { QueueClient } from '../../dist/jobs/queue/queue-client.js';
 import { type ProgramRun, replay } from '../actors/collection-model.ts';
+import { Hold } from '../intercept.ts';
 import clerk from './modules/clerk.mjs';
 import { onRows, patient, type RealPostgres, Site, times, until, urlOf } from './site.ts';
 
@@ -118,6 +120,22 @@ function contract(): void {
     await at('fickle').post('account', 'fickle', 'order');
     expect(await heard('fickle', 1)).toMatchObject([{ value: [['fickle', 0], expect.any(String)] }]);
     expect((await at('fickle').all()).one).toEqual([]);
+  });
+
+  test('an outcome is delivered although the relay hangs before it has recorded the move of the job', async () => {
+    await at('swift').order('first');
+    await heard('swift', 1);
+    const { enqueueFrom } = QueueClient.prototype;
+    const hold = new Hold();
+    using _hanging = vi.spyOn(QueueClient.prototype, 'enqueueFrom').mockImplementation(async function (
+      this: QueueClient,
+      ...given
+    ) {
+      await enqueueFrom.apply(this, given);
+      await hold.pass();
+    });
+    await at('swift').order('second');
+    expect(await heard('swift', 2).finally(hold.release)).toMatchObject([{ ok: true }, { ok: true }]);
   });
 
   test('jobs wait for a relay, even if they do not fit into one command together', async () => {

@@ -271,6 +271,8 @@ const serviceQueries: readonly Query[] = [
   ['job', 'one'],
   ['jobs', 'q', 'waiting', 0, 10],
   ['finishedJobs', ['one']],
+  ['outcomes', 'outbox', [1]],
+  ['unmarkedJobs', 'outbox', [1]],
   ['readyJobs', ['q']],
   ['waitingModule', ['other.js']],
   ['nextSuspect', ['q'], ['other.js']],

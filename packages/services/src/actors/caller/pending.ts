@@ -1,5 +1,5 @@
 /** Reads what one actor waits for. */
-import { outboxNameOf } from '../../format/queue-messages.ts';
+import { idInOutbox, outboxNameOf } from '../../format/queue-messages.ts';
 import {
   type ActorCounts,
   type ActorQuery,
@@ -41,6 +41,8 @@ export interface PendingMessage {
   /** The sender's definition. It is empty for the outcome of a job, whose id ends with `fromId`. */
   readonly from: string;
   readonly fromId: string;
+  /** For the outcome of a job: the id for {@link Jobs.get}, which finds the job until its `keepMs` has passed. */
+  readonly jobId?: string;
   /** The receiver's definition. */
   readonly to: string;
   readonly toId: string;
@@ -69,11 +71,11 @@ export async function readPending(
     const page = (await ask(query)) as PendingPage | ActorCounts;
     if (!('jobs' in page)) return undefined;
     const outbox = outboxNameOf(name, page.createdAtMs);
-    for (const [number, reply] of page.jobs) jobs.push({ id: `${outbox}-${number}`, reply });
+    for (const [number, reply] of page.jobs) jobs.push({ id: idInOutbox(outbox, number), reply });
     if (page.next === null)
       return {
         timers: page.timers,
-        messages: page.messages.map(pendingMessageOf),
+        messages: page.messages.map((message) => pendingMessageOf(message, outbox)),
         jobs: jobs.slice(0, jobsMax),
         hasMore: page.hasMoreMessages || jobs.length > jobsMax,
       };
@@ -81,18 +83,17 @@ export async function readPending(
   }
 }
 
-export function pendingMessageOf({
-  kind,
-  body,
-  context,
-  request: _,
-  ...rest
-}: WaitingMessage): PendingMessage {
+/** @param outbox undefined if the replica is too old to tell its name */
+export function pendingMessageOf(
+  { kind, body, context, request: _, ...rest }: WaitingMessage,
+  outbox: string | undefined,
+): PendingMessage {
   if (kind === messageKind.call) return { ...rest, kind: 'call', args: decoded<unknown[]>(body) ?? [] };
   const outcome =
     kind === messageKind.value ? { ok: true, value: decoded(body) } : { ok: false, error: decoded(body) };
   return {
     ...rest,
+    ...(rest.from === '' && outbox !== undefined && { jobId: idInOutbox(outbox, rest.fromId) }),
     kind: 'reply',
     args: [{ ...outcome, ...(context !== null && { context: decoded(context) }) }],
   };

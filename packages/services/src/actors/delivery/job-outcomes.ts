@@ -1,89 +1,115 @@
 /**
- * Brings the outcomes of jobs back to the actors that await them. The actors take only the first outcome of a job, and
- * the queues keep it until then. So any number of processes may do this, and each may crash between any two steps.
+ * Finds the jobs whose outcomes actors await, and has the `Settler` deliver them. The queues list the finished ones, so a
+ * job that still waits or runs costs a process nothing.
  */
 import { environmentOf } from '@quorate/consensus/internal';
-import { messageOf } from '@quorate/core';
-import { pause } from '@quorate/core/internal';
+import { pause, whenAborted } from '@quorate/core/internal';
 import { Call } from '../../client/call.ts';
 import { repeat } from '../../client/repeat.ts';
 import { ServiceGroup, servicesGroupName } from '../../client/service-group.ts';
-import { outboxNameOf } from '../../format/queue-messages.ts';
+import { idInOutbox, numberInOutbox, outboxNameOf } from '../../format/queue-messages.ts';
 import { JobWaits } from '../../jobs/queue/job-waits.ts';
-import { infoOf } from '../../jobs/queue/queue-client.ts';
-import {
-  type AwaitedPage,
-  type Backlog,
-  actorCommandKind as kind,
-  messageKind,
-  type ReplyBody,
-} from '../message.ts';
-import { errorBody, noLoad } from '../replicated/message-queue.ts';
-import { Duty } from './duty.ts';
-import type { RelayParts } from './relay.ts';
+import type { AwaitedPage } from '../message.ts';
+import { lookForUpgradeMs, type RelayParts } from './relay.ts';
+import { Settler } from './settler.ts';
 
-const fullInboxPauseMs = 1_000;
 const warnAfterMs = 10_000;
+/** With so many deliveries in flight, a process asks for no further outcomes. */
+const deliveriesMax = 1_024;
+/** A shorter page of awaited numbers is the last one, in the log and on rows. */
+const fullPageMin = 1_000;
+const sweepEveryMs = 30_000;
+const sweepPageEveryMs = 1_000;
 
 /** Runs until the signal aborts or the group is removed. It never rejects. */
 export function keepSettling(parts: RelayParts, signal: AbortSignal): Promise<void> {
-  const { cluster, name, group } = parts;
-  const { clock } = cluster;
-  const { warn } = environmentOf(cluster);
-  const duty = new Duty(clock, environmentOf(cluster).nonce());
-  /** Whether the group has a leader of release 0.3.0, as far as this process knows. */
-  let isLeaderOld = false;
-  let stuck = noLoad;
-  let hasWarned = false;
-  const report = (error: unknown): void => {
-    if (!hasWarned)
-      warn(`durable actors "${name}": the outcomes of their jobs are waiting: ${messageOf(error)}`);
-    hasWarned = true;
-  };
-
-  /** These queries only save work, so a failure means that nothing is known. */
-  async function ask<Answer>(...query: unknown[]): Promise<Answer | undefined> {
-    return isLeaderOld
-      ? undefined
-      : ((await group.query(query, { signal }).catch(() => undefined)) as Answer);
-  }
-
-  async function isSettledByOther(number: number): Promise<boolean> {
-    const settler = await ask<string | null>('settler', number);
-    if (!duty.isOfOther(settler)) return settler === null;
-    await duty.standBy(signal);
-    return (await ask('settler', number)) === null;
-  }
-
-  async function settle(number: number, id: string): Promise<unknown> {
-    const outcome = await outcomeOf(parts, id, signal);
-    if (await isSettledByOther(number)) return 'done';
-    if (!(await group.propose([kind.settleJob, number, outcome, duty.name, stuck], { signal }))) {
-      stuck = (await ask<Backlog>('backlog', name))?.stuck ?? noLoad;
-      return pause(clock, fullInboxPauseMs, signal);
-    }
-    await parts.queues.release(id, { signal });
-    await group.propose([kind.forgetJob, number], { signal });
-    hasWarned = false;
+  const { cluster, name, group, queues } = parts;
+  const environment = environmentOf(cluster);
+  const retrying = { clock: cluster.clock, signal, warn: environment.warn };
+  return repeat(retrying, async () => {
+    const [createdAtMs] = (await group.query(['awaited', 0], { wait: true, signal })) as AwaitedPage;
+    const settler = new Settler(parts, outboxNameOf(name, createdAtMs));
+    void repeat(retrying, async () => {
+      await queues.markIfLocal(settler.outbox, environment, { signal });
+      return 'done';
+    });
+    await awaitEachUntilUpgrade(parts, settler, signal);
+    await Promise.all([deliverFinished(parts, settler, signal), sweep(parts, settler, signal)]);
     return 'done';
-  }
+  });
+}
 
+/** Before version 8 the queues cannot list the finished jobs, so each job needs a wait of its own. */
+async function awaitEachUntilUpgrade(
+  { cluster, queues }: RelayParts,
+  settler: Settler,
+  signal: AbortSignal,
+): Promise<void> {
+  const upgraded = new AbortController();
+  const stopFollowing = whenAborted(signal, () => upgraded.abort());
   let after = 0;
-  return repeat({ clock, signal, warn }, async () => {
-    const [createdAtMs, numbers, settler] = (await group.query(['awaited', after], {
-      wait: true,
-      signal,
-    })) as AwaitedPage;
-    isLeaderOld = settler === undefined;
-    const outbox = outboxNameOf(name, createdAtMs);
-    if (after === 0)
-      void repeat({ clock, signal, warn }, async () => {
-        await parts.queues.markIfLocal(outbox, environmentOf(cluster), { signal });
-        return 'done';
-      });
-    for (const number of numbers)
-      void repeat({ clock, signal, warn, report }, () => settle(number, `${outbox}-${number}`));
+  const awaitNewJobs = async (): Promise<void> => {
+    const numbers = await settler.awaitedAfter(after, { signal: upgraded.signal });
+    for (const number of numbers) void settler.awaitAndDeliver(number, upgraded.signal);
     after = numbers.at(-1) ?? after;
+  };
+  let isAwaiting = false;
+  await settler.repeat(signal, async () => {
+    if (await queues.canListOutcomes(signal)) return 'done';
+    if (!isAwaiting) void settler.repeat(upgraded.signal, awaitNewJobs);
+    isAwaiting = true;
+    return pause(cluster.clock, lookForUpgradeMs, signal);
+  });
+  stopFollowing();
+  upgraded.abort();
+}
+
+/** Each job is delivered on its own, so one that fails holds up no other. Those that begin together share their commits. */
+function deliverFinished({ queues }: RelayParts, settler: Settler, signal: AbortSignal): Promise<void> {
+  const inFlight = new Set<number>();
+  let onRoom = (): void => undefined;
+  let hasEnded = false;
+  return settler.repeat(signal, async () => {
+    while (inFlight.size >= deliveriesMax)
+      await new Promise<void>((resolve) => {
+        onRoom = resolve;
+      });
+    const page = await queues.outcomes(settler.outbox, [...inFlight], signal);
+    if (hasEnded) return 'done';
+    if ((await settler.standByFor(numberInOutbox(page[0]?.[0] ?? ''), signal)) === 'settled')
+      return undefined;
+    for (const job of page) {
+      const number = numberInOutbox(job[0]);
+      inFlight.add(number);
+      void settler.deliver(job, signal).then((isDelivered) => {
+        hasEnded ||= !isDelivered;
+        inFlight.delete(number);
+        onRoom();
+      });
+    }
+    return undefined;
+  });
+}
+
+/**
+ * The queues list neither a job that was removed, nor one whose delivery has ended in a crash after its release. A pass
+ * over the awaited numbers finds both. Its pace is fixed, so more jobs make it longer, and no more expensive.
+ */
+function sweep({ cluster, queues }: RelayParts, settler: Settler, signal: AbortSignal): Promise<void> {
+  const inFlight = new Set<number>();
+  let after = 0;
+  return settler.repeat(signal, async () => {
+    // The query waits if a full page was the last one.
+    const numbers = await (after === 0
+      ? settler.awaitedAfter(0, { signal })
+      : settler.awaitedAfter(after, { signal, timeoutMs: sweepEveryMs }).catch(() => []));
+    for (const number of await queues.unlisted(settler.outbox, numbers, signal)) {
+      if (inFlight.has(number)) continue;
+      inFlight.add(number);
+      void settler.awaitAndDeliver(number, signal).then(() => inFlight.delete(number));
+    }
+    after = numbers.length < fullPageMin ? 0 : (numbers.at(-1) ?? 0);
+    await pause(cluster.clock, after === 0 ? sweepEveryMs : sweepPageEveryMs, signal);
   });
 }
 
@@ -96,7 +122,7 @@ export function warnOfWaitingOutcomes(
   const { versionInForceOf, warn } = environmentOf(cluster);
   const oldest = async (): Promise<string> => {
     const [createdAtMs, numbers] = (await group.query(['awaited', 0], { wait: true, signal })) as AwaitedPage;
-    return `${outboxNameOf(name, createdAtMs)}-${numbers[0]}`;
+    return idInOutbox(outboxNameOf(name, createdAtMs), numbers[0] ?? 0);
   };
   const staysOldest = async (id: string): Promise<boolean> => {
     await pause(clock, warnAfterMs, signal);
@@ -116,22 +142,4 @@ export function warnOfWaitingOutcomes(
     );
     return 'done';
   });
-}
-
-/** @throws if the job's outcome could not be read */
-async function outcomeOf(
-  { cluster, queues }: RelayParts,
-  id: string,
-  signal: AbortSignal,
-): Promise<ReplyBody> {
-  using call = new Call(cluster.clock, {}, cluster).endsWith(signal);
-  const [, result, view] = await queues.finished(id, call);
-  if (view === undefined) return [messageKind.value, result];
-  if (view === null)
-    return errorBody(`the job "${id}" was removed before its outcome was delivered`, 'ERR_OUTCOME_UNKNOWN');
-  const error = view.state === 'failed' ? infoOf(view).error : undefined;
-  if (error === undefined) return errorBody(`the job "${id}" was cancelled`, 'ERR_ABORTED');
-  const { message, code = null } = (error.cause ?? error) as Error & { code?: string | number };
-  const properties = Object.entries(error.cause ?? {}).filter(([key]) => key !== 'name' && key !== 'code');
-  return errorBody(message, code, properties.length === 0 ? null : Object.fromEntries(properties));
 }

@@ -9,13 +9,19 @@ import { environmentOf } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { repeat } from '../../client/repeat.ts';
-import { awaitedMark, type JobOrder, outboxNameOf, placeholderOf } from '../../format/queue-messages.ts';
+import {
+  awaitedMark,
+  idInOutbox,
+  type JobOrder,
+  outboxNameOf,
+  placeholderOf,
+} from '../../format/queue-messages.ts';
 import type { QueueClient } from '../../jobs/queue/queue-client.ts';
 import { lookUp } from '../handlers.ts';
 import { type ActorGroup, actorCommandKind, type OutboxPage } from '../message.ts';
 import { Duty } from './duty.ts';
 
-const lookForUpgradeMs = 10_000;
+export const lookForUpgradeMs = 10_000;
 /** A warning takes several looks, so that a relay has time to catch up after an outage. */
 const lookAtJobsEveryMs = 1_500;
 const looksBeforeWarning = 4;
@@ -101,7 +107,7 @@ async function relayPage(
   const orders = jobs.map(([number, [input, runAtMs, [queue, task, ...terms]]], at): JobOrder => {
     const hash = awaited.includes(number) ? awaitedMark : '';
     const order = [
-      `${outbox}-${number}`,
+      idInOutbox(outbox, number),
       hash,
       input,
       0,

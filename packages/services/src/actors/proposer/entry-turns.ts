@@ -285,6 +285,7 @@ export class EntryTurns {
 }
 
 function describeMessage(task: Task, { from, fromId }: Message): string {
-  const sender = from === '' ? `job ${fromId}` : `${from} ${JSON.stringify(fromId)}`;
+  // Only a part of a job's id is known here. `quorate actors` shows the whole id.
+  const sender = from === '' ? 'a job' : `${from} ${JSON.stringify(fromId)}`;
   return `message ${task.number} from ${sender} to ${describeHandler(runOf(task))}`;
 }

@@ -46,7 +46,7 @@ export class JobOutbox {
   readonly #parts: JobOutboxParts;
   readonly #steps: Steps;
   readonly #moves = new Map<Request<void>, JobMoves>();
-  readonly #lookups = new Map<Request<[JobRow | null, settler: string]>, number>();
+  readonly #lookups = new Map<Request<[JobRow | null, JobsReading]>, number>();
   /** These two wait until there is something to answer. The second has the number after which it looks. */
   readonly #forWaiting = new Map<Request<OutboxPage>, null>();
   readonly #forAwaited = new Map<Request<AwaitedPage>, number>();
@@ -89,7 +89,7 @@ export class JobOutbox {
   async query(query: JobQuery, deadlineMs: number, signal: AbortSignal | undefined): Promise<unknown> {
     if (query[0] === 'outbox') return this.#wait(this.#forWaiting, null, deadlineMs, signal);
     if (query[0] === 'awaited') return this.#wait(this.#forAwaited, query[1], deadlineMs, signal);
-    const [job, settler] = await this.#wait(this.#lookups, query[1], deadlineMs, signal);
+    const [job, { settler }] = await this.#wait(this.#lookups, query[1], deadlineMs, signal);
     return job && (settler === this.#ownMover ? '' : settler);
   }
 
@@ -109,7 +109,13 @@ export class JobOutbox {
   /** There is always room for an outcome, because it takes the place of its job. */
   async #settle(job: number, outcome: ReplyBody, settler: string, deadlineMs: number): Promise<void> {
     const { name, deliver } = this.#parts;
-    const [row] = await this.#wait(this.#lookups, job, deadlineMs);
+    let [row, { relayed, mover }] = await this.#wait(this.#lookups, job, deadlineMs);
+    if (job > relayed) {
+      // The job has finished before its relay has recorded the move, and is not among the awaited ones yet. The queues
+      // create jobs in the order of their numbers, so they have all the earlier ones too.
+      await this.#wait(this.#moves, { relayed: job, mover }, deadlineMs);
+      [row] = await this.#wait(this.#lookups, job, deadlineMs);
+    }
     const [, id, , reply, trace] = row ?? [];
     if (!id || !reply) return;
     const post = postOf(outcomeOfJob(job, name, [textOf(id), ...unpackReplyTo(reply)], outcome));
@@ -191,7 +197,7 @@ export class JobOutbox {
     this.#cursors.noteAwaited(awaitedAfter, reading);
     this.#hasNew ||= reading.hasNew;
     this.#relayed = reading.relayed;
-    for (const [at, job] of reading.found.entries()) lookups[at]?.[0].resolve([job, settler]);
+    for (const [at, job] of reading.found.entries()) lookups[at]?.[0].resolve([job, reading]);
     for (const [at, numbers] of reading.awaited.entries())
       if (numbers.length > 0) forAwaited[at]?.[0].resolve([createdAtMs, numbers, settler]);
     // Whoever has numbered the first job relays it at once. The last relay would learn of it only from its next poll.

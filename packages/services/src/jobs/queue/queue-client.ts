@@ -203,6 +203,21 @@ export class QueueClient {
     await this.#root.propose([commandKind.replaceModule, from, modules.get(from) ?? from], { signal });
   }
 
+  async canListOutcomes(signal: AbortSignal): Promise<boolean> {
+    using call = new Call(this.#root.clock, { signal }, this.#root);
+    return await this.#root.supports(['outcomes', '', []], call);
+  }
+
+  /** Waits for finished jobs of the outbox that have not been released. */
+  outcomes(outbox: string, exceptNumbers: readonly number[], signal: AbortSignal): Promise<FinishedJob[]> {
+    return this.#root.query(['outcomes', outbox, exceptNumbers], { wait: true, signal });
+  }
+
+  /** The numbers of the jobs that `outcomes` will never list, because they have been released or removed. */
+  unlisted(outbox: string, numbers: readonly number[], signal: AbortSignal): Promise<number[]> {
+    return this.#root.query(['unmarkedJobs', outbox, numbers], { signal });
+  }
+
   /** The actor has the outcome of this job. It is safe to repeat. */
   release(id: string, options: CallOptions): Promise<void> {
     return this.#root.propose([commandKind.releaseJob, id], options);

@@ -19,6 +19,10 @@ export class AwaitedJobs {
     if (jobs?.first === undefined) this.#byOutbox.delete(outboxOf(job));
   }
 
+  of(outbox: string): Iterable<number> {
+    return this.#byOutbox.get(outbox) ?? [];
+  }
+
   /** The first of `outboxes` after `after` with a job whose `keepMs` has passed, and the numbers of its jobs, the most overdue first. */
   firstOverdue(
     outboxes: ReadonlySet<string>,
@@ -35,7 +39,11 @@ export function keptUntilMs({ atMs, terms }: QueuedJob): number {
   return atMs + terms[termAt.keepMs];
 }
 
+export function outcomesTopicOf(outbox: string): string {
+  return `outcomes/${outbox}`;
+}
+
 /** The id of such a job is the name of its outbox, a hyphen and a number. */
-function outboxOf({ id }: QueuedJob): string {
+export function outboxOf({ id }: QueuedJob): string {
   return id.slice(0, id.lastIndexOf('-'));
 }

@@ -9,15 +9,18 @@ import { chained, mapped } from '../../collections/lazy-rows.ts';
 import { idOfKey, type Report, type Taken } from '../../format/job-messages.ts';
 import { type Refusal, refusal } from '../../format/message.ts';
 import {
+  awaitedMark,
   type ChangedJobs,
   defaultQueue,
   type FinishedJob,
+  idInOutbox,
   type JobChange,
   type JobEffects,
   type JobPage,
   type JobSpan,
   type JobState,
   type JobView,
+  numberInOutbox,
   type OverduePage,
   orderAt,
   placeholderFolder,
@@ -33,7 +36,7 @@ import { bytesOfNews, firstBatch, stepsMax } from '../batch.ts';
 import { type JobTable, queuedTopic, topicOf, type WritePuts } from '../job-table.ts';
 import type { LeaseTable } from '../lease-table.ts';
 import type { MachineContext } from '../machine-context.ts';
-import { keptUntilMs } from './awaited-jobs.ts';
+import { keptUntilMs, outcomesTopicOf } from './awaited-jobs.ts';
 import { Dispatcher, type DispatcherRow } from './dispatcher.ts';
 import {
   finishedTopicOf,
@@ -180,6 +183,12 @@ export class JobQueues {
         return this.#page(query[1], query[2], query[3], query[4]);
       case 'finishedJobs':
         return this.#finishedAmong(query[1]);
+      case 'outcomes':
+        return this.#outcomesOf(nameSchema(query[1], 'outbox'), numbersSchema(query[2], 'numbers'));
+      case 'unmarkedJobs':
+        return numbersSchema(query[2], 'numbers').filter(
+          (number) => this.hashOf(idInOutbox(query[1], number)) !== awaitedMark,
+        );
       case 'readyJobs':
         return this.hasReady(query[1]);
       case 'hasJobsExcept':
@@ -472,15 +481,27 @@ export class JobQueues {
     const topics: string[] = [];
     for (const id of ids) {
       const view = this.#viewOf(id);
-      if (view?.state === 'completed') finished.push([id, view.result]);
-      else if (view === null || isFinished(view)) finished.push([id, null, view]);
+      if (view === null || isFinished(view)) finished.push(finishedRowOf(id, view));
       else if (finished.length === 0) {
         const number = this.#tasks.withId(id)?.number;
         topics.push(number === undefined ? finishedTopicOf(id) : topicOf(number));
       }
     }
     if (finished.length === 0) return new NotYet(...(topics as [string]));
-    return firstBatch(finished, (row) => (row[2] ? bytesOfView(row[2]) : sizeOf(row[1])));
+    return firstBatch(finished, bytesOfFinished);
+  }
+
+  #outcomesOf(outbox: string, exceptNumbers: readonly number[]): FinishedJob[] | NotYet {
+    const { index } = this.#table;
+    const known = new Set(exceptNumbers);
+    function* rows(): Generator<FinishedJob> {
+      for (const number of index.awaited.of(outbox)) {
+        const job = index.at(number);
+        if (!known.has(numberInOutbox(job.id))) yield finishedRowOf(job.id, viewOf(job));
+      }
+    }
+    const page = firstBatch(rows(), bytesOfFinished);
+    return page.length === 0 ? new NotYet(outcomesTopicOf(outbox)) : page;
   }
 
   #page(queue: string | null, state: JobState | null, after: number, limit: number): JobPage {
@@ -512,6 +533,14 @@ export class JobQueues {
     const next = page.length < found.length ? (page.at(-1)?.[0] ?? after) : through;
     return { found: page, next: Number.isFinite(next) ? next : null };
   }
+}
+
+function finishedRowOf(id: string, view: JobView | null): FinishedJob {
+  return view?.state === 'completed' ? [id, view.result] : [id, null, view];
+}
+
+function bytesOfFinished(row: FinishedJob): number {
+  return row[2] ? bytesOfView(row[2]) : sizeOf(row[1]);
 }
 
 function bytesOfView({ id, result, failure }: JobView): number {

@@ -36,6 +36,7 @@ import {
   type WorkerEnd,
 } from '../lost-workers.ts';
 import type { MachineContext } from '../machine-context.ts';
+import { outboxOf, outcomesTopicOf } from './awaited-jobs.ts';
 import { JobIndex } from './job-index.ts';
 import type { NamedQueue, NamedQueueRow } from './named-queue.ts';
 import {
@@ -544,6 +545,7 @@ export class QueueTable {
   #finish(job: QueuedJob): void {
     this.#set(job);
     this.#context.entry.notify(finishedTopicOf(job.id));
+    if (job.hash === awaitedMark) this.#context.entry.notify(outcomesTopicOf(outboxOf(job)));
     this.#evict(bytesOfJob(job.id, job.value, job.failure));
   }
 

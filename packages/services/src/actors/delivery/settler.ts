@@ -1,0 +1,112 @@
+/**
+ * Delivers the outcome of a job in three steps: the actors take it, the queues release the job, and the actors forget
+ * it. The actors take only the first outcome of a job, and the queues keep it until then. So any number of processes may
+ * do this, and each may crash between any two steps.
+ */
+import type { CallOptions } from '@quorate/consensus';
+import { environmentOf } from '@quorate/consensus/internal';
+import { messageOf } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
+import { Call } from '../../client/call.ts';
+import { repeat } from '../../client/repeat.ts';
+import { type FinishedJob, idInOutbox, numberInOutbox } from '../../format/queue-messages.ts';
+import { infoOf } from '../../jobs/queue/queue-client.ts';
+import { type AwaitedPage, actorCommandKind, type Backlog, messageKind, type ReplyBody } from '../message.ts';
+import { errorBody, noLoad } from '../replicated/message-queue.ts';
+import { Duty } from './duty.ts';
+import type { RelayParts } from './relay.ts';
+
+const fullInboxPauseMs = 1_000;
+
+export class Settler {
+  readonly outbox: string;
+  readonly #parts: RelayParts;
+  readonly #duty: Duty;
+  /** Whether the group has a leader of release 0.3.0, as far as this process knows. */
+  #isLeaderOld = false;
+  #stuck = noLoad;
+  #hasWarned = false;
+
+  constructor(parts: RelayParts, outbox: string) {
+    this.outbox = outbox;
+    this.#parts = parts;
+    this.#duty = new Duty(parts.cluster.clock, environmentOf(parts.cluster).nonce());
+  }
+
+  /** Repeats a step until it is done. All steps share one warning. It never rejects. */
+  repeat(signal: AbortSignal, step: () => Promise<unknown>): Promise<void> {
+    const { cluster, name } = this.#parts;
+    const { warn } = environmentOf(cluster);
+    const report = (error: unknown): void => {
+      if (!this.#hasWarned)
+        warn(`durable actors "${name}": the outcomes of their jobs are waiting: ${messageOf(error)}`);
+      this.#hasWarned = true;
+    };
+    return repeat({ clock: cluster.clock, signal, warn, report }, step);
+  }
+
+  /** Waits for awaited jobs that have reached their queues. */
+  async awaitedAfter(after: number, options: CallOptions): Promise<readonly number[]> {
+    const page = await this.#parts.group.query(['awaited', after], { ...options, wait: true });
+    const [, numbers, settler] = page as AwaitedPage;
+    this.#isLeaderOld = settler === undefined;
+    return numbers;
+  }
+
+  /** If another process is on duty, this gives it the time to deliver the outcome of the job. */
+  async standByFor(number: number, signal: AbortSignal): Promise<'settled' | 'open'> {
+    if (!this.#duty.isOfOther(await this.#ask<string | null>(['settler', number], signal))) return 'open';
+    await this.#duty.standBy(signal);
+    return (await this.#ask(['settler', number], signal)) === null ? 'settled' : 'open';
+  }
+
+  /** Waits until the job has finished or does not exist. It never rejects. */
+  awaitAndDeliver(number: number, signal: AbortSignal): Promise<void> {
+    const { cluster, queues } = this.#parts;
+    return this.repeat(signal, async () => {
+      using call = new Call(cluster.clock, {}, cluster).endsWith(signal);
+      const job = await queues.finished(idInOutbox(this.outbox, number), call);
+      if ((await this.standByFor(number, signal)) === 'open') await this.deliver(job, signal);
+      return 'done';
+    });
+  }
+
+  /** It never rejects. @returns false if the signal has aborted, or the group has been removed */
+  async deliver(job: FinishedJob, signal: AbortSignal): Promise<boolean> {
+    const { cluster, name, group, queues } = this.#parts;
+    const { settleJob, forgetJob } = actorCommandKind;
+    const number = numberInOutbox(job[0]);
+    let isDelivered = false;
+    await this.repeat(signal, async () => {
+      if (
+        !(await group.propose([settleJob, number, replyOf(job), this.#duty.name, this.#stuck], { signal }))
+      ) {
+        this.#stuck = (await this.#ask<Backlog>(['backlog', name], signal))?.stuck ?? noLoad;
+        return pause(cluster.clock, fullInboxPauseMs, signal);
+      }
+      await queues.release(job[0], { signal });
+      await group.propose([forgetJob, number], { signal });
+      this.#hasWarned = false;
+      isDelivered = true;
+      return 'done';
+    });
+    return isDelivered;
+  }
+
+  /** These queries only save work, so a failure means that nothing is known. */
+  async #ask<Answer>(query: readonly unknown[], signal: AbortSignal): Promise<Answer | undefined> {
+    if (this.#isLeaderOld) return undefined;
+    return (await this.#parts.group.query(query, { signal }).catch(() => undefined)) as Answer;
+  }
+}
+
+function replyOf([id, result, view]: FinishedJob): ReplyBody {
+  if (view === undefined) return [messageKind.value, result];
+  if (view === null)
+    return errorBody(`the job "${id}" was removed before its outcome was delivered`, 'ERR_OUTCOME_UNKNOWN');
+  const error = view.state === 'failed' ? infoOf(view).error : undefined;
+  if (error === undefined) return errorBody(`the job "${id}" was cancelled`, 'ERR_ABORTED');
+  const { message, code = null } = (error.cause ?? error) as Error & { code?: string | number };
+  const properties = Object.entries(error.cause ?? {}).filter(([key]) => key !== 'name' && key !== 'code');
+  return errorBody(message, code, properties.length === 0 ? null : Object.fromEntries(properties));
+}

@@ -1,0 +1,139 @@
+// @module-tag slow
+/** What a process spends on the outcomes of jobs, and how it finds those that the queues do not list. */
+import type { GroupSource } from '@quorate/consensus';
+import { CodedError } from '@quorate/core';
+import { expect, test } from 'vitest';
+import { actorCommandKind as kind } from '../../src/actors/message.ts';
+import { intercepted } from '../intercept.ts';
+import { all, patient } from './auction-house.ts';
+import { type Banks, openBank, simulateBanks } from './bank.ts';
+
+const calm = (run: (banks: Banks) => Promise<void>) =>
+  simulateBanks({ algorithm: 'raft', seed: 1, faults: false }, (banks) => {
+    banks.task((input: string) => input);
+    return run(banks);
+  });
+const tomorrow = { delayMs: 86_400_000 };
+const times = (length: number, call: () => Promise<unknown>) => Promise.all(Array.from({ length }, call));
+const lost = () => new CodedError('ERR_NO_QUORUM', 'the test has dropped this call', {});
+
+/** Opens the actors with their jobs, in a process whose calls pass through `before`. */
+async function openRelay(
+  { cluster, open }: Banks,
+  before: (call: readonly unknown[]) => void,
+  client: GroupSource = cluster,
+) {
+  await open();
+  const watched = { ...intercepted(client, before), spawn: cluster.spawn };
+  return openBank(watched, 'left', await open({ threads: false, work: [] }, watched));
+}
+
+test('jobs that wait cost a process one page of numbers a second, and delay no outcome', () =>
+  calm(async (banks) => {
+    const { cluster, left, open, replies } = banks;
+    const first = await openBank(cluster, 'left', await open());
+    await times(3_000, () => left.at('many', patient).work('', tomorrow));
+    await cluster.sleep(5_000);
+    await first.close();
+
+    const calls: unknown[] = [];
+    await using _relay = await openRelay(banks, ([name]) => calls.push(name));
+    const countOf = (name: string) => calls.filter((call) => call === name).length;
+    await left.at('a').work('now');
+    expect(await replies('a', 1)).toMatchObject([{ value: 'now' }]);
+    expect(countOf('unmarkedJobs')).toBeLessThanOrEqual(2);
+    await cluster.sleep(20_000);
+    expect(['finishedJobs', 'outcomes', 'unmarkedJobs'].map(countOf)).toEqual([0, 2, 3]);
+  }));
+
+test('a job that is removed before its delivery is found behind several pages of others', () =>
+  calm(async (banks) => {
+    const { cluster, left, open, replies, counts } = banks;
+    const jobs = await open();
+    let isCutOff = true;
+    await using _relay = await openRelay(banks, ([name]) => {
+      if (name === 'outcomes' && isCutOff) throw lost();
+    });
+    await times(2_048, () => left.at('many', patient).work('', tomorrow));
+    await left.at('a').work('removed');
+    await cluster.sleep(5_000);
+    const [finished] = await all(jobs.list({ state: 'completed' }));
+    expect(await jobs.remove(String(finished?.id))).toBe(true);
+    isCutOff = false;
+    await cluster.sleep(35_000);
+    expect(await replies('a', 1)).toMatchObject([{ error: { code: 'ERR_OUTCOME_UNKNOWN' } }]);
+    expect(await counts('left')).toMatchObject({ awaitedJobs: 2_048 });
+  }));
+
+test('a job is forgotten although its settler ends after releasing it', () =>
+  calm(async (banks) => {
+    const { cluster, left, open, replies, counts } = banks;
+    const dying = await openRelay(banks, ([name]) => {
+      if (name === kind.forgetJob) throw lost();
+    });
+    await left.at('a').work('once');
+    await replies('a', 1);
+    await using _other = await openBank(cluster, 'left', await open());
+    await cluster.sleep(200);
+    await dying.close();
+    expect(await counts('left')).toMatchObject({ awaitedJobs: 1 });
+    await cluster.sleep(35_000);
+    expect(await counts('left')).toMatchObject({ awaitedJobs: 0 });
+    expect(await replies('a', 1)).toMatchObject([{ value: 'once' }]);
+  }));
+
+test('a delivery that keeps failing holds up no other', () =>
+  calm(async (banks) => {
+    const { cluster, left, replies } = banks;
+    let isBroken = true;
+    await using _relay = await openRelay(banks, ([name, job]) => {
+      if (name === kind.settleJob && job === 1 && isBroken) throw lost();
+    });
+    await left.at('a').work('first');
+    await cluster.sleep(10_000);
+    await left.at('a').work('second');
+    await cluster.sleep(300);
+    expect((await left.get('a'))?.replies).toMatchObject([{ value: 'second' }]);
+    isBroken = false;
+    expect(await replies('a', 2)).toMatchObject([{ value: 'second' }, { value: 'first' }]);
+  }));
+
+test('before version 8 each job has a wait of its own, and the upgrade ends these waits', () =>
+  calm(async (banks) => {
+    const { cluster, left, replies } = banks;
+    let inForce = 7;
+    const earlier: GroupSource = {
+      ...intercepted(cluster, () => undefined),
+      async openGroup(name, options) {
+        const group = await intercepted(cluster, () => undefined).openGroup(name, options);
+        const follow = async (newest: number) =>
+          Math.min(inForce, (await group.followVersion?.(newest, patient)) ?? 1);
+        return { ...group, followVersion: follow } as never;
+      },
+    };
+    const calls: unknown[] = [];
+    await using _relay = await openRelay(banks, ([name]) => calls.push(name), earlier);
+    await left.at('a').work('before');
+    await left.at('a').work('after', { delayMs: 20_000 });
+    await replies('a', 1);
+    expect(calls).not.toContain('outcomes');
+    inForce = 8;
+    await cluster.sleep(15_000);
+    calls.length = 0;
+    await cluster.sleep(10_000);
+    expect((await left.get('a'))?.replies).toMatchObject([{ value: 'before' }, { value: 'after' }]);
+    expect(calls.filter((name) => name === kind.settleJob)).toHaveLength(1);
+    expect(calls).toContain('outcomes');
+  }));
+
+test('a process stops delivering when the group has been removed', () =>
+  calm(async (banks) => {
+    const { cluster, left } = banks;
+    const calls: unknown[] = [];
+    await using _relay = await openRelay(banks, ([name]) => calls.push(name));
+    await left.at('a').work('orphan', { delayMs: 5_000 });
+    await cluster.sleep(1_000);
+    await cluster.removeGroup('left');
+    await cluster.sleep(20_000);
+    expect(calls.filter((name) => name === 'outcomes').length).toBeLessThanOrEqual(2);
+  }));
