@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Kv } from '@quorate/services';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 import { Hold, intercepted, keyIn } from '../intercept.ts';
 
 const [name] = process.argv.slice(2);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { Cluster } from '@quorate/consensus';
 import { Jobs, Kv, servicesGroupName } from '@quorate/services';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 
 const directory = join(import.meta.dirname, 'started', 'raft');
 const patient = { timeoutMs: 60_000 };

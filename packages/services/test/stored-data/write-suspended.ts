@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Kv, servicesGroupName } from '@quorate/services';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 
 const noReads = { keys: [], ranges: [] };
 

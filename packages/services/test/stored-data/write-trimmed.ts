@@ -6,7 +6,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Kv, servicesGroupName } from '@quorate/services';
-import { commandKind } from '../../src/message.ts';
+import { commandKind } from '../../src/format/message.ts';
 
 const directory = join(import.meta.dirname, 'trimmed', 'raft');
 const patient = { timeoutMs: 60_000 };
