@@ -1,7 +1,7 @@
 /** `embed` needs no casts. The type check of `npm run lint` tests that. */
 import { expect, expectTypeOf, test } from 'vitest';
-import { embed } from '../../packages/services/src/embed/index.ts';
-import { collection, defineDurableActor, defineTask } from '../../packages/services/src/index.ts';
+import { embed } from '../../src/embed/index.ts';
+import { collection, defineDurableActor, defineTask } from '../../src/index.ts';
 
 const greet = defineTask((name: string) => ({ text: `Hello, ${name}` }));
 const room = defineDurableActor({
