@@ -150,8 +150,8 @@ test('simulateCluster asks for the option, and imports a module without changing
       for (const options of [{}, { work: ['default'] }])
         await expect(Jobs.open(cluster, options)).rejects.toThrow('threads: false');
       await using jobs = await Jobs.open(cluster, { threads: false });
-      expect(await jobs.run(new URL('task.mjs', taskUrl), ['echo', 7])).toBe(7);
-      for (const url of [taskUrl, new URL('no-task.mjs', taskUrl)])
+      expect(await jobs.run(new URL('../compute/task.mjs', taskUrl), ['echo', 7])).toBe(7);
+      for (const url of [taskUrl, new URL('../compute/no-task.mjs', taskUrl)])
         await expect(jobs.run(url, null)).rejects.toMatchObject({ code: 'ERR_MODULE_INVALID' });
     });
   expect((await simulate()).traceChecksum).toBe((await simulate()).traceChecksum);
