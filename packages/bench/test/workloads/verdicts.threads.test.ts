@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag nightly
 /** Each verdict is green for the real service, and red when a bug is put between it and the workload. */
 import { Cluster } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';

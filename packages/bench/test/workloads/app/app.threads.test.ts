@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag nightly
 /** `run --state-machine` on real threads: both checks pass for a sound app, and each of them can fail. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +9,9 @@ import type { BenchResult } from '../../../dist/measurement/result.js';
 import { requireLoadable } from '../../../dist/workloads/app/app-modules.js';
 import { appKind } from '../../../dist/workloads/app/app-workload.js';
 import { cleanExit, startBench, temporaryDirectory } from '../../start-bench.ts';
+
+/** The cases in which a check has to fail stay in the default run. */
+const nightly = { tags: ['nightly'] };
 
 const consensus = new URL('../../../../consensus/dist/index.js', import.meta.url);
 
@@ -62,32 +64,36 @@ async function open(app: ReturnType<typeof writeApp>) {
   return { cluster, send, conclude };
 }
 
-test('an app that rejects some commands passes on both algorithms while its leader is killed', async () => {
-  const app = writeApp(
-    `apply(n) {
+test(
+  'an app that rejects some commands passes on both algorithms while its leader is killed',
+  nightly,
+  async () => {
+    const app = writeApp(
+      `apply(n) {
       if (n === 7) throw new Error('a bug');
       if (n < 2) throw Object.assign(new Error('too low'), { code: 'TOO_LOW' });
       return (sum += n);
     }`,
-    // Only a new instance of this module sends 7 again in the second run.
-    '() => calls++',
-  );
-  const { exit, stdout, result } = await run(
-    app,
-    '--clients 8 --rate 100 --duration 2s --faults leader-kill',
-  );
-  expect(exit).toEqual(cleanExit);
-  const passed = {
-    workload: 'app',
-    verified: true,
-    audit: { lost: 0, doubled: 0 },
-    errors: { ERR_COMMAND_FAILED: 3 },
-    rejections: { TOO_LOW: 2, '(no code)': 1 },
-  };
-  expect(result?.runs).toMatchObject([passed, passed]);
-  expect(stdout).toContain('2 × TOO_LOW');
-  expect(stdout).toContain('One run cannot tell');
-});
+      // Only a new instance of this module sends 7 again in the second run.
+      '() => calls++',
+    );
+    const { exit, stdout, result } = await run(
+      app,
+      '--clients 8 --rate 100 --duration 2s --faults leader-kill',
+    );
+    expect(exit).toEqual(cleanExit);
+    const passed = {
+      workload: 'app',
+      verified: true,
+      audit: { lost: 0, doubled: 0 },
+      errors: { ERR_COMMAND_FAILED: 3 },
+      rejections: { TOO_LOW: 2, '(no code)': 1 },
+    };
+    expect(result?.runs).toMatchObject([passed, passed]);
+    expect(stdout).toContain('2 × TOO_LOW');
+    expect(stdout).toContain('One run cannot tell');
+  },
+);
 
 test('states that differ fail the run, even if every result agrees', async () => {
   const { exit, result } = await run(
@@ -124,7 +130,7 @@ test.each([
     'a stream',
     'apply(n) { map.set(n, n); }, snapshot: () => map.snapshot(), restore: (saved) => map.restore(saved)',
   ],
-])('a replica that starts from a snapshot agrees with the others: %s', async (_, methods) => {
+])('a replica that starts from a snapshot agrees with the others: %s', nightly, async (_, methods) => {
   const { cluster, send, conclude } = await open(writeApp(methods));
   await send(20);
   await cluster.reconfigure({ members: ['a', 'b', 'c', 'd'] });
@@ -148,6 +154,10 @@ test.each([
   ['', 'async () => 1', /returned a promise/],
   ['', '() => {}', /returned nothing/],
   ['', '() => missing', /threw for command 0: missing is not defined/],
-])('a mistake in a module is found before a cluster starts: %s %s', async (methods, next, message) => {
-  await expect(requireLoadable(writeApp(methods, next))).rejects.toThrow(message);
-});
+])(
+  'a mistake in a module is found before a cluster starts: %s %s',
+  nightly,
+  async (methods, next, message) => {
+    await expect(requireLoadable(writeApp(methods, next))).rejects.toThrow(message);
+  },
+);
