@@ -10,6 +10,8 @@ const listed = (...names: string[]): string[] =>
   execFileSync(run, ['--list', ...names], { encoding: 'utf8' })
     .trim()
     .split('\n');
+const withTurn = (turn: string) =>
+  ({ encoding: 'utf8', env: { ...process.env, QUORATE_CI_TURN: turn } }) as const;
 
 describe.runIf(process.platform === 'linux')('the parts of CI', () => {
   const projects = configOf({ mode: 'ci', command: 'serve' }).test
@@ -25,6 +27,22 @@ describe.runIf(process.platform === 'linux')('the parts of CI', () => {
       expect(shards).toEqual(shards.map((_, at) => `${at + 1}/${shards.length}`));
     },
   );
+
+  test('upgrade under both algorithms, in even turns and in odd ones where releases alternate', () => {
+    const inTurn = (turn: number) =>
+      execFileSync(run, ['--list', 'upgrade'], withTurn(`${turn}`)).match(/raft|multi-paxos/g);
+    expect([0, 1, 2, 3].map(inTurn)).toEqual([
+      ['raft', 'raft'],
+      ['multi-paxos', 'multi-paxos'],
+      ['raft', 'multi-paxos'],
+      ['multi-paxos', 'raft'],
+    ]);
+  });
+
+  test('reject a turn that does not exist', () => {
+    const { status, stderr } = spawnSync(run, ['--list'], withTurn('12'));
+    expect([status, stderr]).toEqual([2, expect.stringContaining('from 0 to 11')]);
+  });
 
   test('are selected by name, or with all their shards', () => {
     const names = listed('unit', 'sim', 'threads-2').map((line) => line.split(' ')[0]);

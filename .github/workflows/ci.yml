@@ -81,6 +81,11 @@ jobs:
       fail-fast: false
       matrix:
         command: ['.ci/run nightly', 'npm run verify', 'npm run test:install', 'npm run test:network', 'npm run soak']
+        include:
+          - { command: 'npm run test:etcd -- packages/bench', packages: etcd-server }
+          - { command: 'npm run test:redis', packages: redis-server }
+          - { command: 'npm run test:nats', packages: nats-server }
+          - { command: 'npm run test:deploy', packages: prometheus }
     runs-on: ubuntu-latest
     timeout-minutes: 180
     env:
@@ -99,5 +104,11 @@ jobs:
       - name: Allow the user namespaces that the network tests create
         if: matrix.command == 'npm run test:network'
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Install the programs that the tests need
+        if: matrix.packages
+        run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends ${{ matrix.packages }}
+      - name: Put Docker's plugin docker-compose on the PATH
+        if: matrix.command == 'npm run test:deploy'
+        run: dirname "$(docker info --format '{{range .ClientInfo.Plugins}}{{if eq .Name "compose"}}{{.Path}}{{end}}{{end}}')" >> "$GITHUB_PATH"
       - run: npm ci --ignore-scripts
       - run: ${{ matrix.command }}

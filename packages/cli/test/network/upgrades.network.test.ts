@@ -148,6 +148,8 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       'abc',
       { role: 'embedded', ...release },
       [client],
+      {},
+      isInCi,
     );
     const versions = async () => (await deployment.inForce()).app;
 

@@ -331,7 +331,7 @@ describe.each(oneInCi(algorithms))('disks that fail at run time, under %s', (alg
     ['EROFS', 'ERR_DISK_FAILED'],
   ] as const)(
     '%s at the leader: it stops, says so, and the others go on',
-    { realInCi: algorithm === 'raft' },
+    { realInCi: true },
     async (errno, code) => {
       const cluster = await shared();
       const leader = await leaderOf(cluster);

@@ -61,9 +61,7 @@ describe.each(oneInCi(algorithms))('%s', (algorithm) => {
     expect(await ledgersOf(groups)).toEqual(holding(groups, 'one', 'two', 'three'));
   });
 
-  test('a node that hangs is noticed by quiesced groups, too', {
-    realInCi: algorithm === 'raft',
-  }, async () => {
+  test('a node that hangs is noticed by quiesced groups, too', { realInCi: true }, async () => {
     const cluster = await startLedger({
       algorithm,
       groups: 6,

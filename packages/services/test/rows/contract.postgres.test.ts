@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { PostgresOptions } from '@quorate/consensus';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
+import { isInCi } from '../../../core/test/ci-sample.ts';
 import { Child } from './child.ts';
 import {
   accountModule,
@@ -25,6 +25,8 @@ import {
 
 const homes = ['log', 'rows'] as const;
 type Home = (typeof homes)[number];
+/** The rows are the subject, so they do not take turns with the log. */
+const checkedHomes: readonly Home[] = isInCi ? ['rows'] : homes;
 const forgetful = cartModule('forgetful');
 const keyed = (idempotencyKey: string) => ({ ...patient, idempotencyKey });
 const slowly = { timeout: patient.timeoutMs, interval: 400 };
@@ -61,7 +63,7 @@ beforeAll(async () => {
 afterAll(() => shared[Symbol.asyncDispose]());
 
 // The homes run side by side, but the cases of one would take each other's threads.
-describe.concurrent.each(oneInCi(homes, 1))('two instances on the %s', (home) => {
+describe.concurrent.each(checkedHomes)('two instances on the %s', (home) => {
   let { a, b, address } = {} as Pair;
   beforeAll(() => {
     ({ a, b, address } = pairs[home]);
@@ -311,7 +313,7 @@ describe.concurrent.each(oneInCi(homes, 1))('two instances on the %s', (home) =>
 });
 
 describe('over time', () => {
-  describe.concurrent.each(oneInCi(homes, 1))('on the %s', { timeout: 240_000 }, (home) => {
+  describe.concurrent.each(checkedHomes)('on the %s', { timeout: 240_000 }, (home) => {
     test('an endless handler is interrupted and rejected for its actor, and after three actors suspended for 10 s', async () => {
       const { a, b } = pairs[home];
       const at = (id: string) => a.actors.at(id, patient);
