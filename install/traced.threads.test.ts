@@ -3,7 +3,7 @@
  * Nuxt and other hosts deploy only the files that `@vercel/nft` finds from the entry points that an app imports. Those
  * files have to be enough for everything that the entry points offer.
  */
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -120,6 +120,29 @@ test('quorate/services runs nodes, disks, handlers, tasks, a schedule and files'
     await cluster.stop();`;
   for (const [name, source] of Object.entries({ greet, room, main })) app.write(`${name}.js`, source);
   expect(await app.node('main.js')).toEqual(['hello lobby', 'daily', 'buy milk']);
+});
+
+test('quorate/embed runs the output of a build, without esbuild', async () => {
+  expect((await trace('./embed')).filter((file) => file.includes('esbuild'))).toEqual([]);
+  const app = await tracedApp('./embed', './services');
+  const square = `
+    import { defineTask } from 'quorate/services';
+    export default defineTask((number) => number * number);`;
+  const main = `
+    import { embed } from 'quorate/embed';
+    import square from './actors/square.js';
+    const patient = { timeoutMs: 60_000 };
+    const quorate = embed({ nodes: 1, tasks: { square }, jobs: patient, storage: { directory: './data' } });
+    const { jobs, tasks } = await quorate.open();
+    console.log(await jobs.run(tasks.square, 7, patient));
+    await quorate.close();`;
+  app.write('actors/square.js', square);
+  app.write('main.js', main);
+  const esbuild = join(app.folder, 'node_modules/esbuild');
+  symlinkSync(join(root, 'node_modules/esbuild'), esbuild);
+  await app.run('node', join(root, 'packages/cli/bin/quorate.js'), 'build');
+  rmSync(esbuild);
+  expect(await app.node('main.js')).toEqual(['49']);
 });
 
 test('quorate/simulation has its scenarios, and quorate/bench the assets of its report', async () => {
