@@ -9,6 +9,7 @@ import {
   rmSync,
   symlinkSync,
   utimesSync,
+  writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -77,6 +78,38 @@ test('each module of the folder is one file, from wherever it is imported', asyn
   expect(existsSync(join(app.folder, '.quorate/far.js'))).toBe(false);
 });
 
+test("code that the app's own bundler accepts runs", async () => {
+  const app = roomApp();
+  app.write('tsconfig.json', { compilerOptions: { jsx: 'preserve' } });
+  app.write('node_modules/react/jsx-runtime.js', 'exports.jsx = (tag) => tag;');
+  app.write('node_modules/server-only/index.js', `throw new Error('not in a server component');`);
+  app.write(
+    'tasks/mail.tsx',
+    `import 'server-only'; function process() { return <b />; } export default process();`,
+  );
+  const { build, server } = builderOf(app);
+  await build({ folder: 'tasks' });
+  expect(await server.run(`return (await import('./.quorate/mail.js')).default;`)).toBe('b');
+});
+
+test('a build replaces an output that cannot be renamed, as in the lower layer of an image', async () => {
+  const app = roomApp();
+  const { build, server } = builderOf(app);
+  await build();
+  await server.run(`
+    const { default: fs } = await import('node:fs');
+    const { renameSync } = fs;
+    fs.renameSync = (from, to) => {
+      if (from.endsWith('.quorate')) throw Object.assign(new Error('cross-device link'), { code: 'EXDEV', errno: -18, syscall: 'rename' });
+      renameSync(from, to);
+    };
+    (await import('node:module')).syncBuiltinESMExports();`);
+  await build({ folder: 'lib' });
+  expect(readdirSync(join(app.folder, '.quorate')).filter((name) => name.endsWith('.js'))).toEqual([
+    'step.js',
+  ]);
+});
+
 test('a failed build names the file and the cure, and leaves the former output whole', async () => {
   const app = roomApp();
   app.write('node_modules/native/index.js', `module.exports = require('./addon.node');`);
@@ -84,6 +117,8 @@ test('a failed build names the file and the cure, and leaves the former output w
   const { build } = builderOf(app);
   await build();
   const former = outputOf(app);
+  writeFileSync(join(app.folder, 'actors/bad.ts'), '\ufeffexport {};', 'utf16le');
+  await expect(build()).rejects.toThrow(/actors\/bad.ts:1:1: .* Save the file as UTF-8/);
   const mistakes = [
     ['\nconst = 1;', 'actors/bad.ts:2:7: Expected identifier but found "=". Correct the code'],
     [

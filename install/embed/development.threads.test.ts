@@ -68,6 +68,30 @@ test('edits of an actor, a helper and a task take effect, and data in memory sta
   expect(server.stderr()).toBe('');
 });
 
+test('an edit of a text takes effect, and neither a task nor another folder starts a second cluster', async () => {
+  const app = roomApp();
+  app.write('lib/text.txt', 'one');
+  app.write(
+    'actors/greet.ts',
+    `import { embed } from 'quorate/embed';
+     import { defineTask } from 'quorate/services';
+     import text from '../lib/text.txt?raw';
+     export default defineTask((opens) => (opens ? embed({ storage: 'memory' }).open().then(() => 'open') : text));`,
+  );
+  const server = startDevelopment(app, `storage: 'memory'`);
+  const run = (opens: boolean) =>
+    server.run(
+      `const { jobs, tasks } = await quorate.open(); return jobs.run(tasks.greet, ${opens}, { retries: 0 });`,
+    );
+  await expect(run(true)).rejects.toThrow("a task cannot open the app's cluster");
+  await expect(
+    server.run(`await embed({ folder: 'lib', storage: { directory: 'data' } }).open();`),
+  ).rejects.toThrow('another call of embed uses the folder actors');
+  expect(await run(false)).toBe('one');
+  app.write('lib/text.txt', 'two');
+  expect(await run(false)).toBe('two');
+});
+
 test('a reload lets calls and tasks in flight finish, and reloads tasks on the event loop', async () => {
   const app = roomApp();
   const slow = 'slow() { for (const end = Date.now() + 400; Date.now() < end; ); return 1; },';

@@ -1,7 +1,9 @@
 /** `embed`: one cluster for each storage, however often and in however many bundles the app's module is evaluated. */
 import { timeoutMsOf } from '@quorate/consensus/internal';
+import { CodedError } from '@quorate/core';
 import type { DurableActorDefinition } from '../actors/handlers.ts';
 import { drainMsOf } from '../jobs/jobs.ts';
+import { isTaskThread } from '../jobs/module-path.ts';
 import type { TaskDefinition } from '../jobs/task.ts';
 import { type Embedded, type EmbeddedApp, type EmbedOptions, settingsOf } from './embed-options.ts';
 import { EmbeddedCluster } from './embedded-cluster.ts';
@@ -56,7 +58,12 @@ export function embed<
   }
 
   return {
-    open: async () => (await cluster().open(settings, evaluation)) as EmbeddedApp<Actors, Tasks>,
+    async open() {
+      requireAppThread();
+      const own = cluster();
+      for (const other of clusters.values()) if (other !== own) other.requireSameFolder(settings);
+      return (await own.open(settings, evaluation)) as EmbeddedApp<Actors, Tasks>;
+    },
     async close(options = {}) {
       timeoutMsOf(options as object, ['drainMs']);
       const drainMs = drainMsOf(options);
@@ -70,4 +77,13 @@ export function embed<
       await known.close(drainMs);
     },
   };
+}
+
+/** In memory, a second cluster would acknowledge writes that the app never sees. @throws CodedError ERR_NOT_ALLOWED */
+function requireAppThread(): void {
+  if (!isTaskThread()) return;
+  const line =
+    "a task cannot open the app's cluster from its own thread: return a result, which an actor can take as a reply, " +
+    'or give embed the option jobs: { threads: false }';
+  throw new CodedError('ERR_NOT_ALLOWED', line, {});
 }

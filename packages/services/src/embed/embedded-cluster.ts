@@ -1,4 +1,5 @@
 /** Starts, reloads and closes the cluster of one storage, one step at a time. */
+import { resolve } from 'node:path';
 import { CodedError } from '@quorate/core';
 import { Turns, warnOnce } from '@quorate/core/internal';
 import { loadCode } from './app-code.ts';
@@ -42,6 +43,20 @@ export class EmbeddedCluster {
     const [app, running] = await this.#opening.finally(() => signal.throwIfAborted());
     requireSameModules(settings, running);
     return app;
+  }
+
+  /**
+   * For the settings of another storage. Both use one `.quorate`, so each would run the other's modules of the same name.
+   * @throws CodedError ERR_OPTION_INVALID
+   */
+  requireSameFolder({ build }: Settings): void {
+    const folder = this.#newest?.settings.build.folder;
+    if (folder === undefined || this.#closed !== undefined || resolve(folder) === resolve(build.folder))
+      return;
+    const line =
+      `another call of embed uses the folder ${folder}, and a process has one build: move ${build.folder} into that ` +
+      'folder, and name the same folder in both calls';
+    throw new CodedError('ERR_OPTION_INVALID', line, { option: 'folder' });
   }
 
   close(drainMs: number | undefined): Promise<void> {

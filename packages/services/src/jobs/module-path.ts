@@ -13,6 +13,7 @@ import { builtUrlOf } from './built-folders.ts';
 let knownRoot: URL | undefined;
 /** Earlier releases named tasks relative to `installRoot`, and their jobs have to finish. */
 let mayUseInstallRoot = true;
+let hasLoadedTasks = false;
 
 function rootOf(): URL {
   knownRoot ??= findAppRoot();
@@ -35,8 +36,13 @@ export function linkedAppRoot(): string | undefined {
 
 /** For a task thread, which serves one worker. See `WorkerSettings`. */
 export function loadTasksFrom(root: string | undefined, appRoot = installRoot.href): void {
+  hasLoadedTasks = true;
   mayUseInstallRoot = root === undefined;
   if (knownRoot?.href !== (root ?? appRoot)) knownRoot = new URL(root ?? appRoot);
+}
+
+export function isTaskThread(): boolean {
+  return hasLoadedTasks;
 }
 
 /**

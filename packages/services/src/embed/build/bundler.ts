@@ -48,6 +48,7 @@ function cureOf({ text, location }: Esbuild.Message): string {
   if (owner !== undefined)
     return `Leave the package out of the build with --external ${owner}, and with the option external of embed`;
   if (unreadable !== undefined) return 'Only JavaScript, TypeScript, JSON and text files can be imported';
+  if (/^Unexpected "\\xf[ef]"$/.test(text)) return 'Save the file as UTF-8';
   if (missing === undefined) return 'Correct the code there';
   if (/^[./]/.test(missing)) return 'Create the file, or correct the path';
   const name = packageNameOf(missing);

@@ -1,5 +1,6 @@
 /** Compiles the modules of a folder, in memory, into files that need nothing but Node and Quorate. */
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { posix, relative, resolve, sep } from 'node:path';
 import type { BuildOptions, Metafile, Plugin } from 'esbuild';
 import { type Bundle, bundle, describe, packageNameOf } from './bundler.ts';
@@ -45,8 +46,14 @@ export async function compile({ modules, external, tsconfig, isDevelopment }: Or
     sourcemap: true,
     sourcesContent: false,
     external: ['quorate', ...external],
-    // Inlined CommonJS code expects these three.
-    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+    // Helpers in Next.js import this marker, which throws outside of that bundler. Threads are a part of the server.
+    alias: { 'server-only': 'node:process' },
+    // A `tsconfig.json` with `"jsx": "preserve"` leaves the choice to the bundler.
+    jsx: 'automatic',
+    // Inlined CommonJS code expects these three. The banner uses no global, because a module may declare its name.
+    banner: {
+      js: "import { createRequire as __quorateRequire } from 'node:module'; const require = __quorateRequire(import.meta.url);",
+    },
     define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' },
   };
   // Only a bundle without kept modules checks the imports between them, and tells what each one leads to.
@@ -68,11 +75,16 @@ export async function compile({ modules, external, tsconfig, isDevelopment }: Or
   );
   return {
     files,
-    inputs: Object.keys(inputs).flatMap((path) => (path.includes('node_modules/') ? [] : resolve(path))),
+    inputs: Object.keys(inputs).flatMap((path) => (path.includes('node_modules/') ? [] : fileOf(path))),
     externals: [...new Set(external.map(packageNameOf))].filter((name) => imported.includes(name)),
     warnings: whole.warnings.map(describe),
     developmentId,
   };
+}
+
+/** esbuild's name for an input may end in the query or the attributes of the import, as in `mail.txt?raw`. */
+function fileOf(input: string): string {
+  return resolve(existsSync(input) ? input : input.replace(/([?#][^/]*| with \{.*\})$/, ''));
 }
 
 /** Node never imports a URL twice, so each development build has its own URLs. */

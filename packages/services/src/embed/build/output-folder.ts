@@ -1,5 +1,6 @@
 /** Reads and replaces the folder `.quorate`. */
 import {
+  cpSync,
   lstatSync,
   mkdirSync,
   mkdtempSync,
@@ -79,13 +80,24 @@ function exchange(built: string, output: string): void {
     try {
       if (exists(output)) {
         requireBuilt(output);
-        renameSync(output, former);
+        moveAway(output, former);
       }
       return renameSync(built, output);
     } catch (error) {
       if (exists(former) && !exists(output)) renameSync(former, output);
       if (error instanceof CodedError || attempt === attemptsMax) throw error;
     }
+  }
+}
+
+/** In an image build, the overlay file system cannot rename a folder that an earlier layer has brought. */
+function moveAway(output: string, former: string): void {
+  try {
+    renameSync(output, former);
+  } catch (error) {
+    if (systemErrorName(error) !== 'EXDEV') throw error;
+    cpSync(output, former, { recursive: true });
+    rmSync(output, { recursive: true });
   }
 }
 
