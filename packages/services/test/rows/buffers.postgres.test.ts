@@ -175,7 +175,9 @@ test('a message, a retry and a job pass over nothing that was done since a snaps
   await work();
   const before = await leastPages();
 
-  await (await site.session(server)).query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT 1');
+  // Before it copies any table, pg_dump reads the sequences, and keeps its locks on them.
+  await (await site.session(server)).query(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;
+    LOCK quorate.actor_jobs IN ACCESS SHARE MODE; SELECT last_value FROM quorate.actor_jobs_number_seq`);
   // They stand for the work of other instances. Every other lane had failed, and a few rows fill a page.
   const earlier = (table: string, columns: string, fields: string) => [
     `INSERT INTO quorate.actor_${table} (kind, ${columns})

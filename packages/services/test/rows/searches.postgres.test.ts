@@ -1,6 +1,7 @@
 /** The cursors and marks of the searches only save work: nothing is lost or reordered, with or without routines that know them. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { schemaScriptFor } from '@quorate/consensus/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { skipJobs, startClerks } from './clerks.ts';
 import { eventually, installForRole, onRows, patient, type RealPostgres, Site, until } from './site.ts';
@@ -135,4 +136,16 @@ describe.concurrent.each([
     const warnings = main?.warnings.filter((line) => line.includes('routines'));
     expect(warnings).toHaveLength(isCurrent ? 0 : 1);
   });
+});
+
+test('a wake that a restore has written can be shed after its claim', async () => {
+  await server.sql(await schemaScriptFor('restored'));
+  const poll = (shed: readonly object[]) =>
+    `SELECT restored.actor_poll_1('me', '${JSON.stringify({ nowMs: 9, kinds: [{ kind: 7, wakesFromMs: 0, shed }] })}')`;
+  await server.sql(
+    "INSERT INTO restored.actor_wakes (kind, id, due) VALUES (7, 'ada', 5)",
+    poll([]),
+    poll([{ mark: 'shed slow', most: 0, wakes: ['ada'], lanes: [] }]),
+  );
+  expect(await server.sql('SELECT claimer, since FROM restored.actor_wakes')).toBe('shed slow|5');
 });

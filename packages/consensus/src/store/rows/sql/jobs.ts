@@ -20,8 +20,8 @@ const jobRow = `json_build_array(job.number, encode(job.id, 'base64'), encode(jo
  * A block of `actor_commit_1`, which turns the `JobCursor` in `moves` into a later one in `job_cursor`.
  *
  * The cursor must not pass a job whose commit is in flight, or a later job of the same actor would overtake it. So it draws a
- * number, and goes there only when all who were then using the sequence have ended. Their locks show who they are, whereas
- * the list of all transactions would let any long one hold the cursor back.
+ * number, and goes there only when all who were then writing jobs have ended. Their locks on the table show who they are.
+ * The list of all transactions would let any long one hold the cursor back, and `pg_dump` keeps a lock on the sequence.
  */
 export const advanceJobCursor = `DECLARE
         ${declareNewFrom('moves')};
@@ -39,7 +39,7 @@ export const advanceJobCursor = `DECLARE
         writers := ARRAY(
           SELECT virtualtransaction
           FROM pg_locks
-          WHERE relation = '${s}.actor_jobs_number_seq'::regclass AND pid <> pg_backend_pid());
+          WHERE relation = '${s}.actor_jobs'::regclass AND mode = 'RowExclusiveLock' AND pid <> pg_backend_pid());
         IF writers = '{}' THEN
           reached := drawn;
           awaited := NULL;

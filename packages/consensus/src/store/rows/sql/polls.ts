@@ -49,7 +49,7 @@ const markLanes = (condition: string) => `UPDATE ${s}.actor_lanes
           FOR UPDATE SKIP LOCKED))`;
 
 export const polls = `
--- Claims wakes by postponing them.
+-- Claims wakes by postponing them. One that a restore has written lacks "since" until then.
 CREATE FUNCTION ${s}.actor_claim_1(k int, me text, t bigint, low bigint, yields boolean)
 RETURNS json LANGUAGE plpgsql AS $$
 DECLARE
@@ -88,7 +88,7 @@ BEGIN
   IF fresh || expired || early <> '{}' THEN
     WITH postponed AS (
       UPDATE ${s}.actor_wakes
-      SET due = now_ms + ${claimMs}, claimer = me
+      SET due = now_ms + ${claimMs}, claimer = me, since = coalesce(since, due)
       WHERE ctid = ANY (fresh || expired || early)
       RETURNING encode(id, 'base64'))
     SELECT ARRAY(TABLE postponed) INTO ids;
