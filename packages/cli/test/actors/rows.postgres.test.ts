@@ -99,7 +99,7 @@ test('they show definitions, actors, entries, messages, jobs and damage, and dro
   for (const [damage, line, problem] of [
     ['TRUNCATE quorate.actor_keys', 'status', /Problem +the rows of actor_keys are missing/],
     ['DROP TABLE quorate.actor_kinds', 'inspect', /Problem +the schema "quorate" lacks actor_kinds/],
-    ['DROP FUNCTION quorate.actor_damage_1', 'status --json', /"problems": ?\[\s*".*actor_damage_1/],
+    ['DROP FUNCTION quorate.actor_store_1', 'status --json', /"problems": ?\[\s*".*actor_store_1/],
   ] as const) {
     await server.sql(damage);
     expect(await folder.call(`${line} --config quorate.json`)).toMatchObject({

@@ -3,16 +3,15 @@ import { revisionIn } from '../platform/stores/postgres/installation.ts';
 import type { Store } from '../platform/stores/store.ts';
 import { revision } from './rows/sql/dialect.ts';
 import { restoreAdvice } from './rows/sql/seals.ts';
+import { rowsPart } from './rows/sql/statements.ts';
 
 export interface RowFindings {
   readonly problems: readonly string[];
   readonly warnings: readonly string[];
 }
 
-/** The entry, and those that the check calls. */
-const needed = ['exchange', 'kind', 'missing', 'damage', 'origins', 'strays'].map(
-  (name) => `actor_${name}_1`,
-);
+/** Every revision so far has the same names. */
+const needed = rowsPart.routines.match(/(?<=^CREATE \w+ \S+\.)\w+/gm) ?? [];
 const routines = `SELECT json_object_agg(proname, ${revisionIn('prosrc')})
   FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE nspname = $1 AND proname = ANY ('{${needed}}')`;
 
