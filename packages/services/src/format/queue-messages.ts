@@ -194,8 +194,9 @@ export type QueueCommand =
       ignoresRivals: boolean,
     ]
   /**
-   * As `workExcept`, but it takes at most `suspects` suspects, and one rival if none is being watched. It passes the others.
-   * `kept` is what the worker still keeps up for the rival that it took last. See `state/lost-workers.ts`.
+   * As `workExcept`, but it takes at most `suspects` suspects, and one rival if none is being watched. It passes the others,
+   * and all suspects while a trial is due or in progress. `kept` is what the worker still keeps up for the rival that it
+   * took last. See `state/lost-workers.ts`.
    */
   | readonly [
       Kind['workBeside'],

@@ -135,6 +135,32 @@ test.each([
     }),
 );
 
+test.each([0, 100])(
+  'long suspects do not spoil trial after trial of a job that kills after %i ms',
+  (afterMs) =>
+    simulate(async (cluster, jobs) => {
+      const process = new WorkerProcess(cluster, {});
+      for (const id of ['a', 'b', 'c']) await jobs.enqueue(taskUrl, [3_600_000], { id, queue: 'long' });
+      await process.untilRunning(3);
+      await jobs.enqueue(taskUrl, [afterMs, true], { id: 'deadly' });
+      await expect(jobs.wait('deadly', { timeoutMs: 100_000 })).rejects.toThrow(
+        /its worker was lost 1[01] times/,
+      );
+      await process.untilRunning(3);
+    }),
+);
+
+test('a deadly suspect does not start on another worker during the trial of its neighbor', () =>
+  simulate(async (cluster, jobs) => {
+    const process = new WorkerProcess(cluster, { concurrency: 1 }, { concurrency: 1 });
+    await jobs.enqueue(taskUrl, [3_600_000], { id: 'long' });
+    await process.killWhenRunning([1]);
+    await process.untilRunning(1);
+    await jobs.enqueue(taskUrl, [400, true], { id: 'deadly' });
+    await expect(jobs.wait('deadly', { timeoutMs: 200_000 })).rejects.toThrow(/its worker was lost/);
+    expect(await jobs.queues()).toMatchObject([{ failed: 1 }]);
+  }));
+
 test('twelve kills fail no long job, and only a trial makes other jobs wait', () =>
   simulate(async (cluster, jobs) => {
     const process = new WorkerProcess(cluster, { ttlMs: 5_000 });

@@ -68,10 +68,11 @@ export class Dispatcher {
       this.#table.takeOne(lease, next) ?? this.#tasks.takeOne(lease, next),
       this.#watch.begin(next, lease),
     ];
+    const admitted = this.#admitted(demand);
     const taken = this.take(
       rival === undefined
-        ? demand
-        : { ...demand, count: rival[1] === 'trial' ? 0 : count - 1, idle: idle - 1 },
+        ? admitted
+        : { ...admitted, count: rival[1] === 'trial' ? 0 : count - 1, idle: idle - 1 },
     );
     const waiting = this.#firstHeld(demand);
     return {
@@ -86,7 +87,7 @@ export class Dispatcher {
   /** See the query `isHeldBack`. */
   isHeldBack(selection: Selection): boolean {
     return (
-      !this.hasMore(selection) &&
+      !this.hasMore(this.#admitted(selection)) &&
       this.#nextRival(selection) === undefined &&
       this.#firstHeld(selection) !== undefined
     );
@@ -152,6 +153,10 @@ export class Dispatcher {
   #blames(lease: number): boolean {
     if (this.#watchers.has(lease)) return this.#watch.workerLost(lease, this.#attempts());
     return !this.#workers.has(lease) || this.#attempts().filter(({ worker }) => worker === lease).length <= 1;
+  }
+
+  #admitted<Wanted extends Selection>(wanted: Wanted): Wanted {
+    return this.#watch.holdsSuspects ? { ...wanted, suspects: 0 } : wanted;
   }
 
   #nextRival(selection: Selection): WaitingTask | undefined {

@@ -29,6 +29,15 @@ export class RivalWatch {
   }
 
   /**
+   * No suspect starts from an accusation until the end of the trial. A long one would leave no room for the trial, and a
+   * deadly one could end it from another worker of the process.
+   */
+  get holdsSuspects(): boolean {
+    const subject = this.#subject;
+    return subject?.stage === 'accused' ? this.#nowMs < subject.untilMs : subject?.stage === 'trial';
+  }
+
+  /**
    * The rival that a worker may start now.
    * @param find returns this rival, or the first of all, if it waits and the worker can take it
    */
