@@ -3,6 +3,7 @@ import { type CodedError, messageOf } from '@quorate/core';
 import { formatTrace, parseTrace } from './format/carried-trace.ts';
 import type { Outcome } from './format/job-messages.ts';
 import { invalid } from './format/limits.ts';
+import { workflowTask } from './format/queue-messages.ts';
 
 interface SpanContext {
   readonly traceId: string;
@@ -116,16 +117,50 @@ export function beginAttemptSpan(
   jobId: string | undefined,
   trace: unknown,
 ): AttemptSpan | undefined {
-  const api = enabled;
-  if (api === undefined) return undefined;
+  // A turn of a workflow has a span in the trace of its run instead.
+  if (enabled === undefined || module === workflowTask) return undefined;
+  return beginSpanBelow(enabled, `task ${module}`, { 'quorate.job': jobId }, trace);
+}
+
+/** Runs one job of a workflow's run. @param trace that of the run. Without one, the span begins a trace. */
+export function traceTurn<Result>(
+  workflow: string,
+  id: string,
+  trace: string,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  if (enabled === undefined) return run();
+  return inSpan(beginSpanBelow(enabled, `workflow ${workflow}`, { 'quorate.actor': id }, trace), run);
+}
+
+/** Runs one attempt of a step, inside `traceTurn`. */
+export function traceStep<Result>(name: string, key: string, run: () => Promise<Result>): Promise<Result> {
+  const trace = activeTrace();
+  if (enabled === undefined || trace === undefined) return run();
+  return inSpan(beginSpanBelow(enabled, name, { 'quorate.step': key }, trace), run);
+}
+
+async function inSpan<Result>(span: AttemptSpan, run: () => Promise<Result>): Promise<Result> {
+  try {
+    const result = await span.within(run);
+    span.end(['complete', null, []]);
+    return result;
+  } catch (error) {
+    const { name = 'Error', code = null } = Object(error) as Partial<CodedError>;
+    span.end(['fail', { name, message: messageOf(error), code, stack: null }]);
+    throw error;
+  }
+}
+
+function beginSpanBelow(api: Api, name: string, own: object, trace: unknown): AttemptSpan {
   const origin = parseTrace(trace);
   const root = rootOfTask(api, origin?.hops);
   const remote = origin && { traceId: origin.traceId, spanId: origin.spanId, traceFlags: sampledFlag };
   const parent = remote ? api.trace.setSpanContext(root, { ...remote, isRemote: true }) : root;
-  const attributes = { 'quorate.job': jobId, 'quorate.actor': origin?.actor };
+  const attributes = { 'quorate.actor': origin?.actor, ...own };
   const span = api.trace
     .getTracer('quorate')
-    .startSpan(`task ${module}`, { kind: spanKind.consumer, attributes }, parent);
+    .startSpan(name, { kind: spanKind.consumer, attributes }, parent);
   return {
     traceparent: api.trace.isSpanContextValid(span.spanContext()) ? headerOf(span.spanContext()) : undefined,
     within: (run) => api.context.with(api.trace.setSpan(parent, span), run),

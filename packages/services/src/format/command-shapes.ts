@@ -140,6 +140,7 @@ const fieldsByKind: Readonly<Record<Command[0], readonly Shape[]>> = {
   [kind.enqueue]: [orders],
   [kind.workOn]: [whole, reports, finite, finite, orNull(names)],
   [kind.changeJob]: [name, change],
+  [kind.reserveQueue]: [name],
   [kind.configureQueue]: [
     name,
     record({

@@ -20,6 +20,7 @@ export const queueCommandKind = {
   replaceModule: 64,
   workApart: 65,
   workBeside: 66,
+  reserveQueue: 67,
 } as const;
 
 type Kind = typeof queueCommandKind;
@@ -46,6 +47,14 @@ export function idInOutbox(outbox: string, number: number | string): string {
 
 export function numberInOutbox(id: string): number {
   return Number(id.slice(id.lastIndexOf('-') + 1));
+}
+
+/** The module of every job of a workflow. It is no path, which would change with the release under pnpm. A stored format. */
+export const workflowTask = 'quorate:workflow';
+
+/** The relay chooses this queue, so that a client of one workflow cannot put jobs into any other. A stored format. */
+export function workflowQueueOf(name: string): string {
+  return `quorate-workflow/${name}`;
 }
 
 export const placeholderFolder = 'quorate-unknown-task/';
@@ -212,6 +221,8 @@ export type QueueCommand =
   | readonly [Kind['changeJob'], id: string, change: JobChange]
   /** One step through the jobs of a queue and state. Null stands for all jobs that exist now. */
   | readonly [Kind['changeJobs'], queue: string, state: JobState, change: JobChange, span: JobSpan | null]
+  /** From now on, only a worker that names this queue serves it. */
+  | readonly [Kind['reserveQueue'], queue: string]
   | readonly [Kind['configureQueue'], queue: string, settings: QueueSettings]
   | readonly [Kind['schedule'], order: ScheduleOrder]
   | readonly [Kind['unschedule'], name: string]

@@ -65,6 +65,7 @@ export const callVersions: CallVersions = {
   [commandKind.replaceModule]: 6,
   [commandKind.workApart]: 7,
   [commandKind.workBeside]: 8,
+  [commandKind.reserveQueue]: 8,
   get: 1,
   getAll: 1,
   list: 1,

@@ -7,6 +7,7 @@ import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { existingModuleUrl } from '@quorate/core/internal';
 import { fitsIn, invalid, nameBytesMax } from '../format/limits.ts';
+import { workflowTask } from '../format/queue-messages.ts';
 import { findAppRoot, installRoot, linkingAppOf } from './app-root.ts';
 import { builtUrlOf } from './built-folders.ts';
 
@@ -51,6 +52,7 @@ export function isTaskThread(): boolean {
  * @throws CodedError ERR_OPTION_INVALID
  */
 export function modulePathOf(task: unknown, isConfined = false, root = rootOf()): string {
+  if (task instanceof URL && task.href === workflowTask) return workflowTask;
   if (!(task instanceof URL) || task.protocol !== 'file:' || task.host !== root.host)
     throw invalid('task', task, "a file URL, such as new URL('./task.js', import.meta.url)");
   // Node has resolved the link to a shared `node_modules` in the URL of a task that a package provides.

@@ -2,6 +2,7 @@
 import type { ActorSource } from '@quorate/consensus';
 import { environmentOf, type OwnProcess } from '@quorate/consensus/internal';
 import { inTime, silentLog } from '@quorate/core';
+import { workflowTask } from '../format/queue-messages.ts';
 import { handBackMsMax, OwnWorkers } from './draining.ts';
 import { appTasks, asCompiled, type Replacements } from './event-loop/app-tasks.ts';
 import { EventLoopRunner } from './event-loop/event-loop-runner.ts';
@@ -38,6 +39,8 @@ export function warnOfBypassedModules(cluster: ActorSource, added: WorkPlan): vo
 }
 
 function bypasses({ replacements, queues }: WorkPlan, other: WorkPlan): boolean {
+  // The queue of a workflow is reserved, so no other worker takes its jobs.
+  if ([...replacements, ...other.replacements].some(([url]) => url.href === workflowTask)) return false;
   const replaced = new Set(replacements.map(([url]) => asCompiled(url.href)));
   if (other.replacements.every(([url]) => replaced.has(asCompiled(url.href)))) return false;
   return (queues ?? other.queues)?.some((queue) => other.queues?.includes(queue) ?? true) ?? true;

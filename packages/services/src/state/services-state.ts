@@ -305,6 +305,7 @@ export class ServicesState {
         this.#requireVersion(7, command);
         return this.#queues.apply(command);
       case commandKind.workBeside:
+      case commandKind.reserveQueue:
         this.#requireVersion(8, command);
         return this.#queues.apply(command);
       case commandKind.commitWithJobs:

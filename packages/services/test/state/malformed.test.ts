@@ -180,6 +180,7 @@ const serviceCommands: readonly Command[] = [
   [kind.enqueueFrom, 'outbox', [1], [order('four')]],
   [kind.enqueueAwaited, 'outbox', [2], [['five', 'awaited', 1, 10, 0, queueTerms]]],
   [kind.enqueueLocal, 'outbox', [3], [['six', 'awaited', 1, 10, 0, queueTerms]]],
+  [kind.reserveQueue, 'reserved'],
   [kind.configureQueue, 'q', { concurrency: 2, rateLimit: [5, 100], paused: false }],
   [
     kind.schedule,

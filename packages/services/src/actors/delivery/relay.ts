@@ -15,6 +15,8 @@ import {
   type JobOrder,
   outboxNameOf,
   placeholderOf,
+  workflowQueueOf,
+  workflowTask,
 } from '../../format/queue-messages.ts';
 import type { QueueClient } from '../../jobs/queue/queue-client.ts';
 import { lookUp } from '../handlers.ts';
@@ -74,6 +76,10 @@ export function warnOfWaitingJobs(
   });
 }
 
+export function isWorkflow(tasks: Iterable<string | URL>): boolean {
+  return [...tasks].some((task) => String(task) === workflowTask);
+}
+
 function firstPage(group: ActorGroup, signal: AbortSignal): Promise<OutboxPage> {
   return group.query(['outbox'], { wait: true, signal }) as Promise<OutboxPage>;
 }
@@ -102,6 +108,8 @@ async function relayPage(
     jobs.some(([, [, , [, task]]]) => !modules.has(task)) && (await queues.canReplaceModules(signal));
   const moduleOf = (task: string): string =>
     usesPlaceholders && !modules.has(task) ? placeholderOf(name, task) : lookUp('task', task, modules);
+  const ownQueue = isWorkflow(modules.values()) ? workflowQueueOf(name) : undefined;
+  if (ownQueue !== undefined) await queues.reserve(ownQueue, { signal });
   const outbox = outboxNameOf(name, createdAtMs);
   const numbers = jobs.map(([number]) => number);
   const orders = jobs.map(([number, [input, runAtMs, [queue, task, ...terms]]], at): JobOrder => {
@@ -112,7 +120,7 @@ async function relayPage(
       input,
       0,
       runAtMs,
-      [queue, moduleOf(task), ...terms],
+      [ownQueue ?? queue, moduleOf(task), ...terms],
     ] as const;
     const trace = traces?.[at];
     return trace ? [...order, trace] : order;

@@ -3,6 +3,7 @@ import type { ActorSource } from '@quorate/consensus';
 import { environmentOf, platformOf } from '@quorate/consensus/internal';
 import type { Outcome } from '../../format/job-messages.ts';
 import { invalid } from '../../format/limits.ts';
+import { workflowTask } from '../../format/queue-messages.ts';
 import { failureOfThrown, outcomeOfFailedLoad } from '../failure.ts';
 import { modulePathOf, moduleUrlOf, requireInsideRoot } from '../module-path.ts';
 import { asTask, isTask, type TaskDefinition } from '../task.ts';
@@ -16,7 +17,7 @@ export function replacementsOf(modules: unknown = {}): Replacements {
   if (typeof modules !== 'object' || modules === null || Symbol.iterator in modules || isTask(modules))
     throw invalid('modules', modules, 'an object such as { [url.href]: defineTask(run) }');
   return Object.entries(modules).map(([url, task]) => {
-    if (!url.startsWith('file:') || !URL.canParse(url)) throw invalid('modules', url, 'file URLs as keys');
+    if (url !== workflowTask && !(url.startsWith('file:') && URL.canParse(url))) throw invalid('modules', url, 'file URLs as keys');
     if (!isTask(task)) throw invalid(`modules[${url}]`, task, 'what defineTask returns');
     return [new URL(url), task];
   });

@@ -86,6 +86,7 @@ export class QueueClient {
   readonly #environment: Environment;
   /** The caller makes the ids, because a job in a transaction has one before it exists. */
   readonly #idPrefix: string;
+  readonly #reserved = new Set<string>();
   #lastId = 0;
   /** Finding the path of a module costs more than the rest of an `enqueue`. */
   #lastTask: readonly [href: string, module: string] | undefined;
@@ -201,6 +202,13 @@ export class QueueClient {
     const options = { consistency: 'session', wait: true, signal } as const;
     const from = await this.#root.query<string>(['waitingModule', [...modules.keys()]], options);
     await this.#root.propose([commandKind.replaceModule, from, modules.get(from) ?? from], { signal });
+  }
+
+  /** Keeps the workers of all queues away from this one. It waits for version 8, and is safe to repeat. */
+  async reserve(queue: string, options: CallOptions): Promise<void> {
+    if (this.#reserved.has(queue)) return;
+    await this.#root.propose([commandKind.reserveQueue, queue], options);
+    this.#reserved.add(queue);
   }
 
   async canListOutcomes(signal: AbortSignal): Promise<boolean> {

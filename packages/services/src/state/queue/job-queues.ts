@@ -149,6 +149,8 @@ export class JobQueues {
         const span = spanSchema(command[4] ?? [0, this.#context.revision], 'span');
         return this.#changeAll(nameSchema(command[1], 'queue'), command[2], command[3], span);
       }
+      case queueCommandKind.reserveQueue:
+        return this.#table.reserve(nameSchema(command[1], 'queue'));
       case queueCommandKind.configureQueue:
         return this.#table.configure(nameSchema(command[1], 'queue'), checkSettings(command[2]));
       case queueCommandKind.schedule:

@@ -17,6 +17,8 @@ export class NamedQueue {
   readonly waiting = new WaitingOrder();
   settings: Required<QueueSettings> = { concurrency: 0, rateLimit: [0, 0], paused: false };
   failedAttempts = 0;
+  /** Whether only a worker that names it serves it. */
+  isReserved = false;
   /** The attempts that workers hold. That of a cancelled job counts until its worker has stopped it. */
   attempts = 0;
   readonly #counts: Record<JobState, number> = {
@@ -42,7 +44,7 @@ export class NamedQueue {
   }
 
   get isUnused(): boolean {
-    return this.#size + this.attempts === 0 && !this.hasLimit && !this.settings.paused;
+    return this.#size + this.attempts === 0 && !this.hasLimit && !this.settings.paused && !this.isReserved;
   }
 
   get row(): NamedQueueRow {

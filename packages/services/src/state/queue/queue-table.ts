@@ -75,6 +75,7 @@ const attemptAt = { ticket: 0, job: 1, queue: 2, worker: 3 } as const;
 export type QueueTableRow =
   | readonly ['turn', lastQueue: string]
   | readonly ['queue', row: NamedQueueRow]
+  | readonly ['reserved', queue: string]
   | readonly ['starts', queue: string, atMs: number, count: number]
   | readonly ['attempt', attempt: HeldAttempt];
 
@@ -109,6 +110,8 @@ export class QueueTable {
   readonly #ticketOfJob = new SortedMap<number, number>();
   /** The queues from which a job may start now. They take turns in the order of their names. */
   readonly #open = new SortedMap<string, NamedQueue>();
+  /** Those of them that are not reserved. */
+  readonly #openToAll = new SortedMap<string, NamedQueue>();
   #lastQueue = '';
   /** The queues that only their rate limit holds back, with the time at which they open. */
   readonly #throttled = new Map<NamedQueue, number>();
@@ -240,12 +243,20 @@ export class QueueTable {
     return undefined;
   }
 
+  reserve(name: string): Refusal | undefined {
+    const tooMany = this.#checkQueue(name);
+    if (tooMany !== undefined) return tooMany;
+    this.index.queue(name).isReserved = true;
+    this.#openToAll.delete(name);
+    return undefined;
+  }
+
   // --- workers ----------------------------------------------------------------------------------
 
   hasOpen({ queues, skipped, suspects }: Selection): boolean {
     if (skipped.length > 0 || (suspects !== undefined && this.index.queuesWithSuspects.size > 0))
       return this.#nextQueue(queues, '', skipped, tierMaxOf(suspects)) !== undefined;
-    return queues === null ? this.#open.size > 0 : queues.some((name) => this.#open.has(name));
+    return queues === null ? this.#openToAll.size > 0 : queues.some((name) => this.#open.has(name));
   }
 
   take(demand: Demand): Assignment[] {
@@ -281,7 +292,7 @@ export class QueueTable {
 
   /** The first job of this tier, or the one with this key, if only its losses keep the worker from taking it. */
   findSuspect({ queues, skipped }: Selection, tier: Tier, key?: TaskKey): WaitingTask | undefined {
-    const isServed = (name: string): boolean => this.#open.has(name) && (queues?.includes(name) ?? true);
+    const isServed = (name: string): boolean => queues === null ? this.#openToAll.has(name) : this.#open.has(name) && queues.includes(name);
     const fits = (number: number | undefined): WaitingTask | undefined => {
       if (number === undefined || !this.index.byNumber.has(number)) return undefined;
       const { id, state, losses, terms } = this.index.at(number);
@@ -441,6 +452,7 @@ export class QueueTable {
     return chained<QueueTableRow>(
       this.#lastQueue === '' ? [] : [['turn', this.#lastQueue]],
       rowsOfQueues(queues),
+      [...this.index.queues].flatMap(([name, queue]) => (queue.isReserved ? [['reserved', name] as const] : [])),
       mapped(this.#attempts.range(), ([, attempt]) => ['attempt', attempt]),
     );
   }
@@ -453,6 +465,7 @@ export class QueueTable {
   add(row: QueueTableRow): void {
     if (row[0] === 'turn') this.#lastQueue = row[1];
     else if (row[0] === 'attempt') this.#hold(row[1]);
+    else if (row[0] === 'reserved') this.index.queue(row[1]).isReserved = true;
     else if (row[0] === 'starts') this.index.queue(row[1]).addStarts(row[2], row[3]);
     else {
       const queue = this.index.queue(row[1][0]);
@@ -478,7 +491,7 @@ export class QueueTable {
     skipped: readonly string[],
     tierMax: Tier,
   ): NamedQueue | undefined {
-    const open = this.#open;
+    const open = names === null ? this.#openToAll : this.#open;
     const takesAll = skipped.length === 0 && this.index.queuesWithSuspects.size === 0;
     const hasJob = (queue: NamedQueue | undefined): boolean =>
       queue !== undefined && (takesAll || queue.waiting.first(skipped, tierMax) !== undefined);
@@ -578,9 +591,14 @@ export class QueueTable {
     if (opensAtMs === 0 && this.#open.has(queue.name)) return;
     if (opensAtMs > 0 && opensAtMs < Number.POSITIVE_INFINITY) this.#throttled.set(queue, opensAtMs);
     else this.#throttled.delete(queue);
-    if (opensAtMs > 0) this.#open.delete(queue.name);
-    else if (this.#open.exchange(queue.name, queue) === undefined)
+    if (opensAtMs > 0) {
+      this.#open.delete(queue.name);
+      this.#openToAll.delete(queue.name);
+    } else {
+      this.#open.set(queue.name, queue);
+      if (!queue.isReserved) this.#openToAll.set(queue.name, queue);
       this.#context.entry.notify(openTopicOf(queue.name));
+    }
     if (queue.isUnused) this.index.queues.delete(queue.name);
   }
 }

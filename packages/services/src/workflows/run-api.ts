@@ -1,0 +1,77 @@
+/** The options and results of `Workflows`. */
+import type { CallOptions } from '@quorate/consensus';
+
+/** The options of {@link Workflows.open}. */
+export interface WorkflowsOptions extends CallOptions {
+  /** With `false`, this process only starts and reads runs, and needs rights only to the workflow's group. Default: `true`. */
+  readonly work?: boolean | undefined;
+  /** How many runs this process works on at a time. Runs that wait do not count. Default: 100. */
+  readonly concurrency?: number | undefined;
+  /** After this long, the steps of a process that has died continue elsewhere. The default is that of jobs. */
+  readonly ttlMs?: number | undefined;
+}
+
+/** One run, from {@link Workflows.at}. Its methods fail with `ERR_NOT_FOUND` if it does not exist, except for `start` and `remove`. */
+export interface WorkflowRun<Input = unknown, Result = unknown> {
+  /**
+   * Resolves when the run is durable. It is safe to repeat only while the run is kept: once `keepMs` has passed after
+   * its end, or after `remove`, it begins a new run, whose steps have new keys.
+   * @throws `ERR_CONFLICT` if the run has another input.
+   */
+  start(input: Input): Promise<void>;
+  /**
+   * Waits for the end, without a default timeout.
+   * @throws `ERR_TASK_FAILED`, whose `cause` is the error of the run, or `ERR_ABORTED` if it was cancelled.
+   */
+  result(): Promise<Result>;
+  /**
+   * Sets a notice, once for each name. It is safe to repeat.
+   * @throws `ERR_CONFLICT` if the notice has another value, or is new and the run has ended.
+   */
+  notify(name: string, value?: unknown): Promise<void>;
+  /** Stops the run and undoes it. It resolves when the request is durable, and has no effect on a run that has ended. */
+  cancel(): Promise<void>;
+  /** Deletes the run, and cancels its children. It undoes nothing. */
+  remove(): Promise<void>;
+  /**
+   * Tries a stuck run now. With `force`, the run from then on ignores differing arguments and entries that the code does
+   * not ask for, and runs the steps that its history lacks. That can repeat a step which was renamed.
+   */
+  retry(options?: { readonly force?: boolean | undefined }): Promise<void>;
+}
+
+/** The state of a run. */
+export interface WorkflowInfo<Result = unknown> {
+  readonly id: string;
+  readonly status: 'running' | 'waiting' | 'stuck' | 'completed' | 'failed' | 'cancelled';
+  /** That of the code which began the run. It is 0 until a worker has done so. */
+  readonly version: number;
+  readonly startedAtMs: number;
+  readonly endedAtMs: number | undefined;
+  /** For a run that is `waiting`: the first 20 notices, sleeps, calls and children. */
+  readonly waitingFor: readonly string[];
+  /** Why the run is `stuck`. */
+  readonly problem: string | undefined;
+  readonly result: Result | undefined;
+  /** Why the run has failed, or that it was cancelled. */
+  readonly error: Error | undefined;
+  /** The first 50 errors of its undos, if any has failed. */
+  readonly undoErrors: readonly Error[] | undefined;
+}
+
+/** An entry of a run's history. A step has one when an attempt ends, and a sleep, call or child also when it starts. */
+export interface WorkflowEvent {
+  readonly atMs: number;
+  readonly type: 'started' | 'notified' | 'cancelling' | 'completed' | 'failed' | 'cancelled';
+  /** `run`, or what the entry is about, such as `step charge #1` or `notice shipped`. It is for people, and may change. */
+  readonly name: string;
+  /** The input, result or notice. */
+  readonly value?: unknown;
+  readonly error?: Error | undefined;
+  /** How long the attempt of a step has taken. */
+  readonly tookMs?: number | undefined;
+  /** When a sleep ends, or a failed step is retried. */
+  readonly dueAtMs?: number | undefined;
+  /** The actor that is called, or the child. */
+  readonly target?: { readonly name: string; readonly id: string } | undefined;
+}

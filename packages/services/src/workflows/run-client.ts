@@ -1,0 +1,170 @@
+/** The caller's side of one workflow, and the owner of its worker. `Workflows` documents these calls. */
+import type { ActorSource, CallOptions } from '@quorate/consensus';
+import { environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
+import { CodedError } from '@quorate/core';
+import { DurableActors } from '../actors/durable-actors.ts';
+import { callOptionsOf } from '../client/service-group.ts';
+import { checkFlag, checkName, invalid } from '../format/limits.ts';
+import { workflowQueueOf, workflowTask } from '../format/queue-messages.ts';
+import { Jobs, queueClientOf } from '../jobs/jobs.ts';
+import { defineTask } from '../jobs/task.ts';
+import { activeTrace } from '../tracing.ts';
+import runActor, { type Verdict } from './actor.ts';
+import { labelBytesMax, type WorkflowCode } from './definition.ts';
+import { errorOf, payloadOf, printOf, type TurnInput, troublesId, valueOf } from './run-format.ts';
+import { eventOf, readInfo } from './run-info.ts';
+import type { RunActors } from './run-reader.ts';
+import { RunWorker } from './run-worker.ts';
+import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
+
+export class RunClient {
+  readonly #name: string;
+  readonly #runs: RunActors;
+  readonly #worker: RunWorker;
+  readonly #jobs: Jobs | undefined;
+  /** In a simulation it comes from the seed. */
+  readonly #nonce: string;
+  #starts = 0;
+
+  static async open(
+    cluster: ActorSource,
+    name: string,
+    code: WorkflowCode,
+    { work = true, concurrency = 100, ttlMs, ...limits }: WorkflowsOptions,
+  ): Promise<RunClient> {
+    checkFlag('work', work);
+    const { warn, nonce } = environmentOf(cluster);
+    const workerOn = (runs: RunActors) => new RunWorker(name, code, runs, cluster.clock, warn);
+    // Opening the actors first leaves no worker behind if their module is missing.
+    const plain = await DurableActors.open(cluster, name, runActor, limits);
+    if (!work) return new RunClient(name, plain, workerOn(plain), undefined, nonce());
+    await plain.close();
+
+    let provide: (worker: Promise<RunWorker>) => void = () => undefined;
+    const opened = new Promise<RunWorker>((resolve) => {
+      provide = resolve;
+    });
+    const task = defineTask(async (input: TurnInput, { signal }) => (await opened).run(input, signal));
+    const queue = workflowQueueOf(name);
+    const settings = { work: [queue], threads: false, concurrency, ttlMs, modules: { [workflowTask]: task } };
+    const jobs = await Jobs.open(cluster, { ...limits, ...settings });
+    provide(
+      queueClientOf(jobs)
+        .reserve(queue, limits)
+        .then(() => DurableActors.open(cluster, name, runActor, { ...limits, jobs }))
+        .then(workerOn),
+    );
+    const worker = await opened.catch(async (error: unknown) => {
+      await jobs.close().catch(() => undefined);
+      throw error;
+    });
+    return new RunClient(name, worker.runs, worker, jobs, nonce());
+  }
+
+  private constructor(name: string, runs: RunActors, worker: RunWorker, jobs: Jobs | undefined, nonce: string) {
+    this.#name = name;
+    this.#runs = runs;
+    this.#worker = worker;
+    this.#jobs = jobs;
+    this.#nonce = nonce;
+  }
+
+  at(id: string, given: CallOptions): WorkflowRun {
+    const options = { ...given };
+    const run = () => this.#runs.at(checkId(id), options);
+    const expectOk = (verdict: Verdict, conflict = ''): void => {
+      if (verdict === 'absent') throw this.#notFound(id);
+      if (verdict === 'conflict') throw new CodedError('ERR_CONFLICT', `${this.#describe(id)} ${conflict}`, { id });
+    };
+    return {
+      start: async (input) => {
+        const payload = payloadOf(input);
+        const runId = printOf([this.#nonce, ++this.#starts]);
+        const verdict = await run().start(runId, printOf(valueOf(payload)), payload, activeTrace() ?? '');
+        expectOk(verdict, 'has been started with another input');
+      },
+      notify: async (name, value) => {
+        checkName('name', name, 1, labelBytesMax);
+        const payload = payloadOf(value);
+        const verdict = await run().notify(name, printOf(valueOf(payload)), payload);
+        expectOk(verdict, `has ended, or has another value for the notice ${JSON.stringify(name)}`);
+      },
+      cancel: async () => expectOk(await run().cancel()),
+      retry: async (how = {}) => {
+        timeoutMsOf(how as object, ['force']);
+        const { force = false } = how;
+        checkFlag('force', force);
+        expectOk(await run().retry(force));
+      },
+      remove: async () => void (await run().remove()),
+      result: () => this.#result(id, options),
+    };
+  }
+
+  async get(id: string, options: CallOptions): Promise<WorkflowInfo | undefined> {
+    const state = await this.#runs.get(checkId(id), options);
+    return state && readInfo(this.#runs, id, state, options);
+  }
+
+  async *list(prefix: string, options: CallOptions): AsyncGenerator<WorkflowInfo> {
+    for await (const { id, state } of this.#runs.list(prefix, options)) {
+      const info = id === troublesId ? undefined : await readInfo(this.#runs, id, state, options);
+      if (info !== undefined) yield info;
+    }
+  }
+
+  async *history(id: string, options: CallOptions): AsyncGenerator<WorkflowEvent> {
+    for await (const [, entry] of this.#runs.entries(checkId(id), 'history', options)) yield eventOf(entry);
+  }
+
+  async *check(prefix: string, options: CallOptions): AsyncGenerator<{ id: string; problem: string }> {
+    for await (const { id, state } of this.#runs.list(prefix, options)) {
+      if (id === troublesId || state.end !== null) continue;
+      const problem = await this.#worker.review(id, state, options.signal);
+      // The history of a run that has been removed meanwhile fits no code.
+      if (problem !== undefined && (await this.#runs.get(id, options))?.runId === state.runId) yield { id, problem };
+    }
+  }
+
+  async close(options: CallOptions & { readonly drainMs?: number | undefined }): Promise<void> {
+    this.#worker.close();
+    try {
+      await this.#jobs?.close(options);
+    } finally {
+      await this.#runs.close();
+    }
+  }
+
+  async #result(id: string, options: CallOptions): Promise<unknown> {
+    let runId: string | undefined;
+    for await (const state of this.#runs.watch(checkId(id), options)) {
+      runId ??= state?.runId;
+      if (state === undefined || state.runId !== runId) throw this.#notFound(id);
+      if (state.end === null) continue;
+      const { status, error } = state.end;
+      if (status === 'cancelled') throw new CodedError('ERR_ABORTED', `${this.#describe(id)} was cancelled`, { id });
+      if (error !== undefined) {
+        const line = `${this.#describe(id)} has failed: ${error.message}`;
+        throw new CodedError('ERR_TASK_FAILED', line, { id }, { cause: errorOf(error) });
+      }
+      const info = await readInfo(this.#runs, id, state, callOptionsOf(options));
+      if (info === undefined) throw this.#notFound(id);
+      return info.result;
+    }
+    throw new CodedError('ERR_STOPPED', `the workflow "${this.#name}" has been closed`, {});
+  }
+
+  #describe(id: string): string {
+    return `the run ${JSON.stringify(id)} of the workflow "${this.#name}"`;
+  }
+
+  #notFound(id: string): CodedError {
+    return new CodedError('ERR_NOT_FOUND', `${this.#describe(id)} does not exist, or is no longer kept`, { id });
+  }
+}
+
+function checkId(id: string): string {
+  checkName('id', id);
+  if (id.startsWith('\0')) throw invalid('id', id, 'a text that does not begin with a null character');
+  return id;
+}

@@ -1,0 +1,203 @@
+/**
+ * What a run stores and sends. All of it is format 1, together with the names of the actor's methods, timers, replies and
+ * collections, the keys and prints of the entries, and the limits here. A later format adds a migration to the actor, which
+ * makes older code wait with `ERR_UPGRADE_PENDING`.
+ */
+import { createHash, type Hash } from 'node:crypto';
+import { CodedError, encodableText } from '@quorate/core';
+import { fromStored, type StoredValue, toStored, valueBytesMax } from '../format/value.ts';
+
+export const workflowFormat = 1;
+
+/** A run has so many steps under way, and asks for so many sleeps and calls at a time. A halt drops the others. */
+export const underWayMax = 100;
+
+/** The rest of a value's MiB is for the entry or message around it. */
+const payloadBytesMax = valueBytesMax - 2 ** 16;
+const detailsBytesMax = 2 ** 14;
+const textLengthMax = 2_000;
+
+/** This actor of a workflow's group is no run. It lists the runs that need attention, for the health and the metrics. */
+export const troublesId = '\0troubles';
+
+export type Trouble = 'stuck' | 'undoFailed';
+
+/** A value in its stored form. Unlike elsewhere in the services, `undefined` does not become `null`. */
+export type Payload = StoredValue | undefined;
+
+export interface Failure {
+  readonly message: string;
+  readonly code?: string | number;
+  readonly details?: StoredValue;
+}
+
+export type Outcome =
+  | { readonly ok: true; readonly value?: Payload }
+  | { readonly ok: false; readonly error: Failure; readonly retryMs?: number };
+
+/** `print` identifies the arguments with which the code has asked for something. */
+export type Event =
+  | { readonly kind: 'started'; readonly value?: Payload }
+  | { readonly kind: 'notified'; readonly key: string; readonly value?: Payload }
+  | { readonly kind: 'cancelled' }
+  | {
+      readonly kind: 'asked';
+      readonly key: string;
+      readonly print: string;
+      readonly dueAtMs?: number;
+      readonly to?: Address;
+    }
+  | ({ readonly kind: 'settled'; readonly key: string; readonly print?: string; readonly tookMs?: number } & Outcome)
+  | { readonly kind: 'ended'; readonly status: End['status']; readonly value?: Payload };
+
+export type Entry = Event & { readonly atMs: number };
+
+export type Address = readonly [name: string, id: string];
+
+/** What a run has its actor do. */
+export type Request =
+  | { readonly kind: 'sleep'; readonly ms: number }
+  | { readonly kind: 'call'; readonly to: Address; readonly method: string; readonly args: StoredValue }
+  | { readonly kind: 'child'; readonly to: Address; readonly input?: Payload };
+
+export interface End {
+  readonly status: 'completed' | 'failed' | 'cancelled';
+  readonly error?: Failure;
+  readonly undoErrors?: readonly Failure[];
+}
+
+export type Parent = readonly [name: string, id: string, runId: string, key: string];
+
+export interface RunState {
+  format: number;
+  status: 'absent' | 'running' | 'waiting' | 'stuck' | End['status'];
+  /** Unlike the id, it is not used again after the run has been removed. */
+  runId: string;
+  /** Of the input. */
+  print: string;
+  /** These two are set by the first worker. */
+  name: string;
+  version: number;
+  /** Of the history. */
+  length: number;
+  /** The number of the latest job. */
+  turn: number;
+  /** The job is `begun` once a worker has had it. */
+  job: 'none' | 'enqueued' | 'begun';
+  /** It rises with each `begin`, which fences the workers that began earlier. */
+  epoch: number;
+  /** How often the run has been stuck since its history last grew. */
+  tries: number;
+  /** `early` if no worker had begun the run, whose code then never runs. */
+  cancelled: 'no' | 'early' | 'yes';
+  isForced: boolean;
+  /** It is null too once the parent has been told of the end. */
+  parent: Parent | null;
+  trace: string;
+  startedAtMs: number;
+  waitingFor: readonly string[];
+  problem: string;
+  /** `result` repeats a small value of the last entry, so that most callers need no second read. */
+  end: (End & { readonly atMs: number; readonly result?: { readonly value?: Payload } }) | null;
+}
+
+export type TurnInput = readonly [id: string, runId: string, turn: number, trace: string];
+
+/** The result of a job. It is null if the run has ended, or has another job. */
+export type Report =
+  | { readonly seen: number; readonly waitingFor: readonly string[] }
+  | { readonly problem: string }
+  | null;
+
+export type Lease = readonly [runId: string, epoch: number];
+
+export const sleepAfter = (key: string): string => `sleep after ${key}`;
+
+/** @throws CodedError ERR_OPTION_INVALID */
+export function payloadOf(value: unknown): Payload {
+  return value === undefined ? undefined : toStored(value, payloadBytesMax);
+}
+
+export function valueOf(payload: Payload): unknown {
+  return payload === undefined || payload === null ? payload : fromStored(payload);
+}
+
+export function failureOf(thrown: unknown): Failure {
+  const { message, code, details } = Object(thrown) as Partial<Record<keyof Failure, unknown>>;
+  const failure = {
+    message: shortText(typeof message === 'string' ? message : textOf(thrown)),
+    ...(typeof code === 'number' && { code }),
+    ...(typeof code === 'string' && { code: shortText(code) }),
+  };
+  try {
+    return details === undefined ? failure : { ...failure, details: toStored(details, detailsBytesMax) };
+  } catch {
+    return failure;
+  }
+}
+
+export function errorOf({ message, code, details }: Failure): Error {
+  return Object.assign(new Error(message), {
+    ...(code !== undefined && { code }),
+    ...(details !== undefined && { details: fromStored(details) }),
+  });
+}
+
+/** An outcome for a value that may be too large, or of a type that cannot be stored. */
+export function outcomeOfValue(key: string, value: unknown): Outcome {
+  try {
+    return { ok: true, value: payloadOf(value) };
+  } catch (error) {
+    const message = `the result of ${key} cannot be stored: ${failureOf(error).message}`;
+    return { ok: false, error: { message: shortText(message), code: 'ERR_VALUE_INVALID' } };
+  }
+}
+
+export function shortText(text: string): string {
+  return encodableText(text, textLengthMax);
+}
+
+function textOf(thrown: unknown): string {
+  try {
+    return String(thrown);
+  } catch {
+    return 'a value without a text was thrown';
+  }
+}
+
+/** @throws CodedError ERR_UPGRADE_PENDING */
+export function requireKnownFormat(id: string, { format }: Pick<RunState, 'format'>): void {
+  if (format <= workflowFormat) return;
+  const line = `the run ${JSON.stringify(id)} has format ${format}, and this release of Quorate knows only ${workflowFormat}`;
+  throw new CodedError('ERR_UPGRADE_PENDING', line, { needed: format, inForce: workflowFormat });
+}
+
+/** Equal values have equal prints, in any order of their fields. @param value one that `valueOf` has returned */
+export function printOf(value: unknown): string {
+  const hash = createHash('sha256');
+  feed(hash, value);
+  return hash.digest('hex').slice(0, 32);
+}
+
+/** Each part begins with its type and its length, so no two values give the same bytes. */
+function feed(hash: Hash, value: unknown): void {
+  const list = (type: string, items: readonly unknown[]): void => {
+    hash.update(`${type} ${items.length} `);
+    for (const item of items) feed(hash, item);
+  };
+  if (typeof value !== 'object' || value === null) {
+    const text = String(value);
+    hash.update(`${typeof value} ${text.length} ${text}`);
+  } else if (value instanceof Uint8Array) hash.update(`bytes ${value.length} `).update(value);
+  else if (value instanceof Date) list('date', [value.getTime()]);
+  else if (value instanceof Map) list('map', [...value]);
+  else if (value instanceof Set) list('set', [...value]);
+  else if (Array.isArray(value)) list('array', value);
+  else {
+    const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+    list(
+      'fields',
+      fields.sort(([one], [other]) => (one < other ? -1 : 1)),
+    );
+  }
+}

@@ -1,0 +1,129 @@
+/** The task of a workflow's jobs. It keeps the executions of waiting runs, so that their next turns here need no replay. */
+import type { Clock } from '@quorate/core';
+import { RareWarnings } from '@quorate/core/internal';
+import { activeTrace, traceTurn } from '../tracing.ts';
+import type { WorkflowCode } from './definition.ts';
+import type { Execution } from './execution.ts';
+import { type Report, type RunState, requireKnownFormat, shortText, type TurnInput } from './run-format.ts';
+import { newExecution, patient, type RunActors, replay } from './run-reader.ts';
+import { fenced, Turn, type TurnParts } from './turn.ts';
+
+const cachedMax = { count: 1_000, bytes: 64 * 2 ** 20 };
+/** So many reviews are all made, and after them one in so many. */
+const reviewsMax = 100;
+
+interface Cached {
+  readonly execution: Execution;
+  /** The length of the history at its last review. */
+  reviewed: number;
+}
+
+export class RunWorker implements TurnParts {
+  readonly runs: RunActors;
+  readonly clock: Clock;
+  readonly warnings: RareWarnings;
+  readonly #name: string;
+  readonly #code: WorkflowCode;
+  /** By id, the least recently used first. */
+  readonly #cached = new Map<string, Cached>();
+  #cachedBytes = 0;
+  #reviews = 0;
+  #isClosing = false;
+
+  constructor(name: string, code: WorkflowCode, runs: RunActors, clock: Clock, warn: (line: string) => void) {
+    this.runs = runs;
+    this.clock = clock;
+    this.warnings = new RareWarnings(clock, (line) => warn(`workflow "${name}": ${line}`));
+    this.#name = name;
+    this.#code = code;
+  }
+
+  isClosing(): boolean {
+    return this.#isClosing;
+  }
+
+  /** No further step begins. */
+  close(): void {
+    this.#isClosing = true;
+    for (const id of this.#cached.keys()) this.#uncache(id);
+  }
+
+  run(input: TurnInput, signal: AbortSignal): Promise<Report> {
+    return traceTurn(this.#name, input[0], input[3], () => this.#runTurn(input, signal));
+  }
+
+  /** Replays a history without doing anything, and returns why this code could not continue it. */
+  async review(id: string, state: RunState, signal: AbortSignal | undefined): Promise<string | undefined> {
+    const execution = newExecution(this.#code, id, state, this.clock);
+    await replay(this.runs, execution, state.length, signal);
+    return execution.problem;
+  }
+
+  async #runTurn(input: TurnInput, signal: AbortSignal): Promise<Report> {
+    const [id] = input;
+    const former = this.#uncache(id);
+    const worker = { name: this.#name, version: this.#code.version, trace: activeTrace() ?? '' };
+    const begun = await this.runs.at(id, { ...patient, signal }).begin(input, worker, former?.execution.seen ?? 0);
+    if (begun === null) return null;
+    const { state } = begun;
+    requireKnownFormat(id, state);
+    const terms = former?.execution.run;
+    const cached =
+      former !== undefined && terms?.runId === state.runId && terms.isForced === state.isForced
+        ? former
+        : { execution: newExecution(this.#code, id, state, this.clock), reviewed: 0 };
+    const { execution } = cached;
+    const turn = new Turn(this, execution, begun);
+    await turn.work(signal);
+
+    const problem = turn.bug ?? execution.problem;
+    if (problem !== undefined) {
+      this.warnings.warn('stuck', `the run ${JSON.stringify(id)} is stuck: ${problem}`);
+      return { problem: shortText(problem) };
+    }
+    await this.#reviewIfDue(cached, state, signal);
+    if (execution.end !== undefined) {
+      const { result, ...end } = execution.end;
+      const keepMs = Number.isFinite(this.#code.keepMs) ? this.#code.keepMs : null;
+      if ((await this.runs.at(id, patient).finish(turn.lease, end, result, keepMs)) === null) throw fenced();
+      return null;
+    }
+    const report = { seen: execution.wishes.hasFresh ? 0 : execution.seen, waitingFor: execution.waitingFor };
+    if (!this.#isClosing) this.#cache(cached);
+    return report;
+  }
+
+  /** Code that a replay would not repeat should show in the first test, and not after the first crash. */
+  async #reviewIfDue(cached: Cached, state: RunState, signal: AbortSignal): Promise<void> {
+    const { id, seen, end } = cached.execution;
+    if (this.#isClosing || (end === undefined && seen < 2 * cached.reviewed)) return;
+    cached.reviewed = seen;
+    if (++this.#reviews > reviewsMax && this.#reviews % reviewsMax !== 0) return;
+    const found = await this.review(id, { ...state, length: seen }, signal);
+    if (found === undefined) return;
+    const line = `the run ${JSON.stringify(id)} would be stuck after a restart: ${found}`;
+    this.warnings.warn('review', `${line}. Take random values and the time from a step`);
+  }
+
+  #cache(cached: Cached): void {
+    const { execution } = cached;
+    // The next turn reports the problem. If this call fails, the turn after the next entry does.
+    execution.onStray = () => void this.runs.at(execution.id).retry(false).catch(() => undefined);
+    this.#uncache(execution.id);
+    this.#cached.set(execution.id, cached);
+    this.#cachedBytes += execution.bytes;
+    for (const id of this.#cached.keys()) {
+      if (this.#cached.size <= cachedMax.count && this.#cachedBytes <= cachedMax.bytes) break;
+      this.#uncache(id);
+    }
+  }
+
+  #uncache(id: string): Cached | undefined {
+    const cached = this.#cached.get(id);
+    if (cached === undefined) return undefined;
+    this.#cached.delete(id);
+    this.#cachedBytes -= cached.execution.bytes;
+    cached.execution.onStray = undefined;
+    return cached;
+  }
+}

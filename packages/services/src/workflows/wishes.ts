@@ -1,0 +1,117 @@
+/** What the code of a run has asked for and not got yet, and how much of that may be under way. It depends only on the history. */
+import type { Step } from './definition.ts';
+import { type Outcome, type Payload, type Request, underWayMax } from './run-format.ts';
+
+export interface StepAttempt {
+  readonly kind: 'step';
+  readonly step: Step;
+  readonly run: Step['run'];
+  /** For warnings and spans, such as `step charge`. */
+  readonly label: string;
+  readonly args: readonly Payload[];
+  readonly attempt: number;
+  readonly idempotencyKey: string;
+  readonly isUndoing: boolean;
+}
+
+export interface Wish {
+  readonly key: string;
+  readonly print: string;
+  readonly work: StepAttempt | Request;
+  /** Whether the actor has the request. */
+  isAsked: boolean;
+  /** Called at most once, when a worker may carry it out. */
+  onAdmitted?(): void;
+  onAsked?(): void;
+  /** It gets no outcome if the wish is dropped. */
+  resolve(outcome: Outcome | undefined): void;
+}
+
+interface Lane {
+  readonly admitted: Set<Wish>;
+  readonly queued: Set<Wish>;
+}
+
+export class Wishes {
+  readonly #open = new Map<string, Wish>();
+  readonly #steps: Lane = { admitted: new Set(), queued: new Set() };
+  /** They have a lane of their own, so that a timeout does not wait behind a thousand steps. */
+  readonly #requests: Lane = { admitted: new Set(), queued: new Set() };
+  /** Those that no worker has been given yet. */
+  readonly #fresh = new Set<Wish>();
+
+  get size(): number {
+    return this.#open.size;
+  }
+
+  get hasFresh(): boolean {
+    return this.#fresh.size > 0;
+  }
+
+  [Symbol.iterator](): Iterator<Wish> {
+    return this.#open.values();
+  }
+
+  get(key: string): Wish | undefined {
+    return this.#open.get(key);
+  }
+
+  add(wish: Wish): void {
+    this.#open.set(wish.key, wish);
+    if (wish.isAsked) return;
+    this.#laneOf(wish).queued.add(wish);
+    this.#admit(this.#laneOf(wish));
+  }
+
+  /** The caller has to carry them out. */
+  takeFresh(): Wish[] {
+    const fresh = [...this.#fresh];
+    this.#fresh.clear();
+    return fresh;
+  }
+
+  noteAsked(wish: Wish): void {
+    wish.isAsked = true;
+    this.#leaveLane(wish);
+    wish.onAsked?.();
+  }
+
+  settle(wish: Wish, outcome: Outcome | undefined): void {
+    this.#open.delete(wish.key);
+    this.#leaveLane(wish);
+    wish.resolve(outcome);
+  }
+
+  /** Drops the sleeps, and all that no worker can have begun. */
+  halt(): void {
+    for (const { queued } of [this.#steps, this.#requests]) {
+      const dropped = [...queued];
+      queued.clear();
+      for (const wish of dropped) this.settle(wish, undefined);
+    }
+    for (const wish of this.#open.values()) if (wish.work.kind === 'sleep') this.settle(wish, undefined);
+  }
+
+  #laneOf({ work }: Wish): Lane {
+    return work.kind === 'step' ? this.#steps : this.#requests;
+  }
+
+  #leaveLane(wish: Wish): void {
+    const lane = this.#laneOf(wish);
+    // Only the history of a forced run can answer a wish that is still queued.
+    if (lane.queued.delete(wish)) wish.onAdmitted?.();
+    lane.admitted.delete(wish);
+    this.#fresh.delete(wish);
+    this.#admit(lane);
+  }
+
+  #admit({ admitted, queued }: Lane): void {
+    for (const wish of queued) {
+      if (admitted.size >= underWayMax) return;
+      queued.delete(wish);
+      admitted.add(wish);
+      this.#fresh.add(wish);
+      wish.onAdmitted?.();
+    }
+  }
+}

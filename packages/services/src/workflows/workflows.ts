@@ -1,0 +1,96 @@
+/** The API for running workflows. Their code is loaded by the first `open`, so an app without workflows does without it. */
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import type { ActorSource, CallOptions, StateMachineDefinition } from '@quorate/consensus';
+import { environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
+import { invalid } from '../format/limits.ts';
+import { codeOf, type WorkflowDefinition } from './definition.ts';
+import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
+import type { RunClient } from './run-client.ts';
+
+/** The module that the nodes load for a workflow. Give it to `stateMachines`, under the name of each workflow. */
+export const workflowActorUrl: URL = new URL('./actor.js', import.meta.url);
+
+const loadedActor = (): object => createRequire(import.meta.url)(fileURLToPath(workflowActorUrl)).default;
+
+/** What {@link workflowActorUrl} exports, for the option `stateMachines` of a simulation, which loads no modules. */
+export const workflowActor = new Proxy({} as StateMachineDefinition, {
+  get: (_, key) => Reflect.get(loadedActor(), key),
+  has: (_, key) => key in loadedActor(),
+  ownKeys: () => Reflect.ownKeys(loadedActor()),
+  getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(loadedActor(), key),
+});
+
+/**
+ * The runs of one workflow. Each is a durable actor, and its code runs on the event loop of a process that has opened it.
+ *
+ * @example
+ * ```ts
+ * const cluster = await Cluster.start({ stateMachines: { reminder: workflowActorUrl } });
+ * const reminders = await Workflows.open(cluster, 'reminder', reminder);
+ * await reminders.at('ann').start('ann@example.com');
+ * ```
+ */
+export class Workflows<Input = unknown, Result = unknown> implements AsyncDisposable {
+  readonly #client: RunClient;
+
+  /**
+   * Also starts a worker, unless `work` is `false`.
+   *
+   * @param name A key of `stateMachines` whose module is {@link workflowActorUrl}.
+   * @throws `ERR_UPGRADE_PENDING` while a member runs a release without workflows.
+   */
+  static async open<Input, Result>(
+    cluster: ActorSource,
+    name: string,
+    definition: WorkflowDefinition<Input, Result>,
+    options: WorkflowsOptions = {},
+  ): Promise<Workflows<Input, Result>> {
+    timeoutMsOf(options, ['work', 'concurrency', 'ttlMs', 'timeoutMs', 'signal']);
+    if (typeof cluster?.openGroup !== 'function')
+      throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
+    const [code, own] = [codeOf(definition), { ...options }];
+    const load = () => import('./run-client.ts');
+    const { RunClient } = await (environmentOf(cluster).simulation?.standStillFor(load) ?? load());
+    return new Workflows(await RunClient.open(cluster, name, code, own));
+  }
+
+  private constructor(client: RunClient) {
+    this.#client = client;
+  }
+
+  /** The run with this id, which need not exist. The options apply to each of its calls. */
+  at(id: string, options: CallOptions = {}): WorkflowRun<Input, Result> {
+    return this.#client.at(id, options) as WorkflowRun<Input, Result>;
+  }
+
+  /** Undefined if the run does not exist, or is no longer kept. */
+  get(id: string, options: CallOptions = {}): Promise<WorkflowInfo<Result> | undefined> {
+    return this.#client.get(id, options) as Promise<WorkflowInfo<Result> | undefined>;
+  }
+
+  /** The runs whose ids begin with the prefix, in the order of their ids. */
+  list(prefix = '', options: CallOptions = {}): AsyncIterable<WorkflowInfo<Result>> {
+    return this.#client.list(prefix, { ...options }) as AsyncIterable<WorkflowInfo<Result>>;
+  }
+
+  /** What has happened in a run, the oldest first. It is empty if the run does not exist. */
+  history(id: string, options: CallOptions = {}): AsyncIterable<WorkflowEvent> {
+    return this.#client.history(id, { ...options });
+  }
+
+  /** Yields each unfinished run that this code could not continue, as of now. It runs no step, and changes nothing. */
+  check(prefix = '', options: CallOptions = {}): AsyncIterable<{ id: string; problem: string }> {
+    return this.#client.check(prefix, { ...options });
+  }
+
+  /** Begins no further step. The running ones get `drainMs` to finish, and are otherwise repeated by another worker. */
+  close(options: CallOptions & { readonly drainMs?: number | undefined } = {}): Promise<void> {
+    return this.#client.close(options);
+  }
+
+  /** Calls {@link close}. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
