@@ -1,0 +1,114 @@
+// @module-tag slow
+/** Workflows from the build, on real threads: the guide's code, stored runs, and what the app's process sees of them. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { execFile } from 'node:child_process';
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { Cluster } from '@quorate/consensus';
+import { defineWorkflow, Workflows, workflowActorUrl } from '@quorate/services';
+import { expect, test } from 'vitest';
+import { Children } from '../processes/child.ts';
+import { booking, helper, ran } from '../stored-data/booking.mjs';
+
+const patient = { timeoutMs: 60_000 };
+
+test("the guide's order is charged once, and refunded if it is cancelled", async () => {
+  const charged = new Map<string, number>();
+  const bank = {
+    charge: async (cents: number, { key }: { key: string }) => void charged.set(key, cents),
+    refund: async ({ key }: { key: string }) => void charged.delete(key),
+  };
+
+  const checkout = defineWorkflow({
+    steps: {
+      charge: {
+        run: ({ key }, cents: number) => bank.charge(cents, { key }),
+        undo: ({ key }) => bank.refund({ key }),
+      },
+    },
+    async run({ steps, waitFor, sleep }, order: { cents: number }) {
+      await steps.charge(order.cents);
+      const parcel = await Promise.race([waitFor<string>('shipped'), sleep(7 * 86_400_000)]);
+      if (parcel === undefined) throw new Error('Nothing was shipped.');
+      return parcel;
+    },
+  });
+
+  const cluster = await Cluster.start({ storage: 'memory', stateMachines: { checkout: workflowActorUrl } });
+  await using _stopping = cluster;
+  const warnings: string[] = [];
+  cluster.on('warning', ({ message }) => /workflow|job/.test(message) && warnings.push(message));
+  await cluster.ready(patient);
+  const checkouts = await Workflows.open(cluster, 'checkout', checkout);
+
+  await checkouts.at('order-17').start({ cents: 1_200 });
+  await checkouts.at('order-17').notify('shipped', 'parcel 5');
+  const parcel = await checkouts.at('order-17').result();
+
+  expect(parcel).toBe('parcel 5');
+  await checkouts.at('order-18', patient).start({ cents: 5 });
+  await expect.poll(() => charged.size, { timeout: patient.timeoutMs }).toBe(2);
+  await checkouts.at('order-18', patient).cancel();
+  await expect(checkouts.at('order-18').result()).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+  expect([[...charged.values()], warnings]).toEqual([[1_200], []]);
+});
+
+test('the stored runs of format 1 continue without repeating a step', async ({ onTestFinished }) => {
+  const storage = { directory: new Children(onTestFinished).folder };
+  cpSync(join(import.meta.dirname, '../stored-data/workflows'), storage.directory, { recursive: true });
+  const stateMachines = { booking: workflowActorUrl, helper: workflowActorUrl };
+  await using cluster = await Cluster.start({ storage, stateMachines });
+  const context = new AsyncLocalStorage<string>();
+  await using bookings = await Workflows.open(cluster, 'booking', booking, patient);
+  await using helpers = await Workflows.open(cluster, 'helper', helper, patient);
+  await bookings.at('is cancelled', patient).cancel();
+  await context.run('own', async () => {
+    await expect(bookings.at('is cancelled').result()).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+    expect(context.getStore()).toBe('own');
+  });
+  for await (const { id, status } of helpers.list('', patient))
+    if (status === 'waiting') await helpers.at(id, patient).notify('done', 'helped');
+  expect(await bookings.at('completes').result()).toEqual([{ to: 'Åre', on: new Date(5) }, 7n, 'helped']);
+  expect(ran).toEqual(['undo']);
+});
+
+test("a simulation takes workflowActor, and only the app's own rejections are unhandled", async () => {
+  const program = `
+    import { defineWorkflow, serviceStateMachines, Workflows, workflowActor } from '@quorate/services';
+    import { simulateCluster } from '@quorate/simulation';
+    process.on('unhandledRejection', (error) => console.log(error.message));
+    const flow = defineWorkflow({
+      steps: { leak: () => void Promise.reject(new Error('of a step')) },
+      async run({ steps, sleep }) {
+        const early = (async () => { await sleep(1); throw new Error('of the workflow'); })();
+        await steps.leak();
+        await sleep(1000);
+        return early.catch(() => 'caught');
+      },
+    });
+    const stateMachines = { ...serviceStateMachines, flow: workflowActor };
+    await simulateCluster({ seed: 1, faults: false, stateMachines }, async (cluster) => {
+      const run = (await Workflows.open(cluster, 'flow', flow)).at('a');
+      await run.start();
+      console.log(await run.result());
+    });
+    Promise.reject(new Error('of the app'));`;
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program], {
+    cwd: import.meta.dirname,
+  });
+  expect(stdout.trim().split('\n').sort()).toEqual(['caught', 'of a step', 'of the app']);
+});
+
+test('an app without workflows loads only their two entry points', () => {
+  const urls = new Set([new URL('../../dist/index.module.js', import.meta.url).href]);
+  let code = '';
+  for (const url of urls) {
+    const text = readFileSync(new URL(url.replace(/bundle\.js$/, 'bundle.module.js')), 'utf8');
+    for (const [, path = ''] of text.matchAll(/^(?:import|export) (?:.* from )?["'](\.[^"']+)["'];/gm))
+      urls.add(new URL(path, url).href);
+    code += text;
+  }
+  const marks = ['function defineWorkflow', 'promiseHooks', 'noteTrouble', 'RunWorker', 'sleep after'];
+  expect(marks.filter((mark) => code.includes(mark))).toEqual(['function defineWorkflow']);
+});
