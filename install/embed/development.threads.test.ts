@@ -122,6 +122,21 @@ test('a reload lets calls and tasks in flight finish, and reloads tasks on the e
   expect(results).toEqual(['Hello, Ann!', closed, closed, 'Hi, Ann!']);
 });
 
+test('a waiting run of a workflow continues with the edited code', async () => {
+  const app = roomApp();
+  const approval = (word: string) => `import { defineWorkflow } from 'quorate/services';
+    export default defineWorkflow({ run: async ({ waitFor }) => \`${word} by \${await waitFor('answer')}\` });`;
+  app.write('actors/approval.ts', approval('Seen'));
+  const server = startDevelopment(app, `storage: 'memory', workflows: { approval: {} }`);
+  await server.run(`await (await quorate.open()).workflows.approval.at('a').start();`);
+  app.write('actors/approval.ts', approval('Approved'));
+  const result = await server.run(`
+    const run = (await quorate.open()).workflows.approval.at('a');
+    await run.notify('answer', 'Ann');
+    return run.result();`);
+  expect(result).toBe('Approved by Ann');
+});
+
 test('a start waits for the former server to release the directory', async () => {
   const app = roomApp();
   const former = startDevelopment(app, `storage: { directory: 'data' }`);

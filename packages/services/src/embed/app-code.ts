@@ -1,9 +1,11 @@
 /** Loads and checks the modules that the options of `embed` name, before a cluster runs them. */
 import type { ClusterOptions } from '@quorate/consensus';
-import { loadModule, moduleInvalid } from '@quorate/core';
+import { loadModule, moduleInvalid, optionInvalid } from '@quorate/core';
 import { handlersOf, isActorDefinition } from '../actors/definition.ts';
 import type { DurableActorDefinition } from '../actors/handlers.ts';
 import { loadingMsMax } from '../jobs/task-runner.ts';
+import { isWorkflowDefinition, type WorkflowDefinition } from '../workflows/definition.ts';
+import { workflowActorUrl } from '../workflows/workflows.ts';
 import { type BuiltModules, buildInvalid } from './built-modules.ts';
 import type { Settings } from './embed-options.ts';
 
@@ -11,6 +13,7 @@ export interface AppCode {
   readonly developmentId: string | undefined;
   readonly modules: Pick<ClusterOptions, 'stateMachine' | 'stateMachines'>;
   readonly actors: ReadonlyMap<string, DurableActorDefinition>;
+  readonly workflows: ReadonlyMap<string, WorkflowDefinition>;
   readonly tasks: Readonly<Record<string, URL>>;
 }
 
@@ -22,7 +25,8 @@ export async function loadCode(settings: Settings, built: BuiltModules): Promise
   const { stateMachine } = settings.cluster;
   built.use();
   // Other threads do this by themselves. In the app's thread it affects all later stacks, so it needs a reason.
-  if (settings.reload || settings.jobs?.threads === false) process.setSourceMapsEnabled(true);
+  const runsOwnCode = settings.jobs?.threads === false || Object.keys(settings.workflows).length > 0;
+  if (settings.reload || runsOwnCode) process.setSourceMapsEnabled(true);
   const stateMachines = new Map<string, URL>();
   for (const [key, given] of Object.entries(settings.stateMachines)) {
     const url = given instanceof URL ? given : built.urlOf('stateMachines', key);
@@ -38,6 +42,17 @@ export async function loadCode(settings: Settings, built: BuiltModules): Promise
     stateMachines.set(key, url);
     actors.set(key, definition);
   }
+  const workflows = new Map<string, WorkflowDefinition>();
+  for (const key of Object.keys(settings.workflows)) {
+    if (stateMachines.has(key))
+      throw optionInvalid('workflows', key, 'a key that neither actors nor stateMachines has');
+    const url = built.importUrlOf(built.urlOf('workflows', key));
+    const definition = (await loadModule(url.href, { withinMs: loadingMsMax }))['default'];
+    if (!isWorkflowDefinition(definition))
+      throw moduleInvalid(url.href, 'has no default export created by defineWorkflow()');
+    stateMachines.set(key, workflowActorUrl);
+    workflows.set(key, definition);
+  }
   return {
     developmentId: built.developmentId,
     modules: {
@@ -45,6 +60,7 @@ export async function loadCode(settings: Settings, built: BuiltModules): Promise
       stateMachines: Object.fromEntries(stateMachines),
     },
     actors,
+    workflows,
     tasks: Object.fromEntries(Object.keys(settings.tasks).map((key) => [key, built.urlOf('tasks', key)])),
   };
 }

@@ -8,10 +8,12 @@ import type { DurableActorDefinition } from '../actors/handlers.ts';
 import { checkFlag } from '../format/limits.ts';
 import type { Jobs, JobsOptions } from '../jobs/jobs.ts';
 import type { TaskDefinition, TaskUrl } from '../jobs/task.ts';
+import type { WorkflowDefinition } from '../workflows/definition.ts';
+import type { Workflows } from '../workflows/workflows.ts';
 import { type CheckedBuildOptions, checkBuildOptions } from './build/build-modules.ts';
 
 /** Options for {@link embed}. Those that are not listed here are passed to `Cluster.start`. */
-export interface EmbedOptions<Actors = unknown, Tasks = unknown>
+export interface EmbedOptions<Actors = unknown, Tasks = unknown, Flows = unknown>
   extends Omit<ClusterOptions, 'stateMachines'> {
   /**
    * The definitions of durable actors, for their types. Each key is the name of the group, and of its module in `folder`.
@@ -20,6 +22,8 @@ export interface EmbedOptions<Actors = unknown, Tasks = unknown>
   readonly actors?: Actors;
   /** The definitions of tasks, for their types. Each key is the path of a module in `folder`, without the extension. */
   readonly tasks?: Tasks;
+  /** The definitions of workflows, for their types. Each key is the name of the group, and of its module in `folder`. */
+  readonly workflows?: Flows;
   /** The state machines of named groups, for `Cluster.openGroup`: definitions with keys as in `actors`, or URLs. */
   readonly stateMachines?: Readonly<Record<string, URL | { readonly version: number }>>;
   /** The folder of the modules, relative to the working directory. Default: `'actors'`. */
@@ -36,7 +40,7 @@ export interface EmbedOptions<Actors = unknown, Tasks = unknown>
 }
 
 /** The running cluster and its services. With `reload`, an edit replaces them, so get them from `open` in each request. */
-export interface EmbeddedApp<Actors = unknown, Tasks = unknown> {
+export interface EmbeddedApp<Actors = unknown, Tasks = unknown, Flows = unknown> {
   readonly cluster: Cluster;
   readonly jobs: Jobs;
   /** The opened actors, by the keys of the option `actors`. */
@@ -53,10 +57,16 @@ export interface EmbeddedApp<Actors = unknown, Tasks = unknown> {
   readonly tasks: {
     readonly [Key in keyof Tasks]: Tasks[Key] extends TaskDefinition ? TaskUrl<Tasks[Key]> : never;
   };
+  /** The opened workflows, by the keys of the option `workflows`. */
+  readonly workflows: {
+    readonly [Key in keyof Flows]: Flows[Key] extends WorkflowDefinition<infer Input, infer Result>
+      ? Workflows<Input, Result>
+      : never;
+  };
 }
 
 /** What {@link embed} returns. */
-export interface Embedded<Actors = unknown, Tasks = unknown> {
+export interface Embedded<Actors = unknown, Tasks = unknown, Flows = unknown> {
   /**
    * Resolves with this process's one cluster for the `storage`, and starts it if it does not run. A failed start is
    * repeated by the next call.
@@ -68,7 +78,7 @@ export interface Embedded<Actors = unknown, Tasks = unknown> {
    * @throws `ERR_STOPPED` after {@link close}.
    * @throws The errors of `Cluster.start`.
    */
-  open(): Promise<EmbeddedApp<Actors, Tasks>>;
+  open(): Promise<EmbeddedApp<Actors, Tasks, Flows>>;
   /**
    * Ends the watches of the actors at once, lets the calls in flight finish, and stops the jobs and the cluster. After
    * that, this process cannot open the `storage` with `embed` again.
@@ -87,7 +97,7 @@ export interface Embedded<Actors = unknown, Tasks = unknown> {
 type Definitions = Readonly<Record<string, unknown>>;
 
 /** The options whose keys name modules of the folder. */
-export const moduleKinds = ['actors', 'tasks', 'stateMachines'] as const;
+export const moduleKinds = ['actors', 'tasks', 'workflows', 'stateMachines'] as const;
 
 export interface Settings extends Readonly<Record<(typeof moduleKinds)[number], Definitions>> {
   readonly cluster: Omit<ClusterOptions, 'stateMachines'>;
@@ -112,6 +122,7 @@ export function settingsOf(options: EmbedOptions): Settings {
   const {
     actors,
     tasks,
+    workflows,
     stateMachines,
     folder,
     external,
@@ -123,6 +134,7 @@ export function settingsOf(options: EmbedOptions): Settings {
   return {
     actors: definitionsOf('actors', actors),
     tasks: definitionsOf('tasks', tasks),
+    workflows: definitionsOf('workflows', workflows),
     stateMachines: definitionsOf('stateMachines', stateMachines),
     cluster,
     jobs,

@@ -5,6 +5,7 @@ import type { DurableActorDefinition } from '../actors/handlers.ts';
 import { drainMsOf } from '../jobs/jobs.ts';
 import { isTaskThread } from '../jobs/module-path.ts';
 import type { TaskDefinition } from '../jobs/task.ts';
+import type { WorkflowDefinition } from '../workflows/definition.ts';
 import { type Embedded, type EmbeddedApp, type EmbedOptions, settingsOf } from './embed-options.ts';
 import { EmbeddedCluster } from './embedded-cluster.ts';
 import { storageKeyOf } from './storage.ts';
@@ -42,7 +43,8 @@ const registryKey = Symbol.for('quorate.embed');
 export function embed<
   Actors extends Readonly<Record<string, DurableActorDefinition>> = Record<never, never>,
   Tasks extends Readonly<Record<string, TaskDefinition>> = Record<never, never>,
->(options: EmbedOptions<Actors, Tasks>): Embedded<Actors, Tasks> {
+  Flows extends Readonly<Record<string, WorkflowDefinition<never>>> = Record<never, never>,
+>(options: EmbedOptions<Actors, Tasks, Flows>): Embedded<Actors, Tasks, Flows> {
   const settings = settingsOf(options);
   const global = globalThis as { [registryKey]?: Registry };
   global[registryKey] ??= { evaluations: 0, clusters: new Map() };
@@ -62,7 +64,7 @@ export function embed<
       requireAppThread();
       const own = cluster();
       for (const other of clusters.values()) if (other !== own) other.requireSameFolder(settings);
-      return (await own.open(settings, evaluation)) as EmbeddedApp<Actors, Tasks>;
+      return (await own.open(settings, evaluation)) as EmbeddedApp<Actors, Tasks, Flows>;
     },
     async close(options = {}) {
       timeoutMsOf(options as object, ['drainMs']);

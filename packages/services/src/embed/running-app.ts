@@ -6,6 +6,7 @@ import { hasCode, systemClock } from '@quorate/core';
 import { failureIn, pause } from '@quorate/core/internal';
 import { DurableActors, unfinishedCallsOf } from '../actors/durable-actors.ts';
 import { Jobs } from '../jobs/jobs.ts';
+import { Workflows } from '../workflows/workflows.ts';
 import type { AppCode } from './app-code.ts';
 import type { EmbeddedApp, Settings } from './embed-options.ts';
 
@@ -23,6 +24,7 @@ export class RunningApp {
   readonly code: AppCode;
   readonly cluster: Cluster;
   readonly #actors = new Map<string, DurableActors>();
+  readonly #workflows = new Map<string, Workflows>();
   #jobs: Jobs | undefined;
   #opened: EmbeddedApp | undefined;
 
@@ -64,8 +66,13 @@ export class RunningApp {
       // The watches end first, because a server waits for its streams.
       for (const actors of this.#actors.values()) actors.close().catch(() => undefined);
       await this.#untilCallsEnd();
-      const timeoutMs = (drainMs ?? 0) + afterDrainMsMax;
-      await this.#jobs?.close({ ...(drainMs !== undefined && { drainMs }), timeoutMs });
+      const limits = {
+        ...(drainMs !== undefined && { drainMs }),
+        timeoutMs: (drainMs ?? 0) + afterDrainMsMax,
+      };
+      const workers = [this.#jobs, ...this.#workflows.values()];
+      const failure = failureIn(await Promise.allSettled(workers.map((one) => one?.close(limits))));
+      if (failure !== undefined) throw failure.reason;
     } catch (error) {
       // Stopping the cluster ends whatever has not finished in time.
       if (!isLate(error)) throw error;
@@ -78,16 +85,20 @@ export class RunningApp {
     const { cluster, code } = this;
     this.#jobs ??= await Jobs.open(cluster, { signal, ...this.settings.jobs });
     const jobs = this.#jobs;
-    const outcomes = await Promise.allSettled(
-      Array.from(code.actors, async ([key, definition]) => {
+    const outcomes = await Promise.allSettled([
+      ...Array.from(code.workflows, async ([key, definition]) => {
+        if (!this.#workflows.has(key))
+          this.#workflows.set(key, await Workflows.open(cluster, key, definition, { signal }));
+      }),
+      ...Array.from(code.actors, async ([key, definition]) => {
         if (!this.#actors.has(key))
           this.#actors.set(key, await DurableActors.open(cluster, key, definition, { jobs, signal }));
       }),
-    );
+    ]);
     const failure = failureIn(outcomes);
     if (failure !== undefined) throw failure.reason;
     const actors = Object.fromEntries(Array.from(code.actors.keys(), (key) => [key, this.#actors.get(key)]));
-    return { cluster, jobs, actors, tasks: code.tasks };
+    return { cluster, jobs, actors, tasks: code.tasks, workflows: Object.fromEntries(this.#workflows) };
   }
 
   async #untilCallsEnd(): Promise<void> {

@@ -212,7 +212,11 @@ const forWorkersAndRuns = {
   },
 
   /** For the actor `troublesId`. */
-  noteTrouble({ collections: { stuck, undoFailed }, remove }: Run, id: string, trouble: Trouble | null): void {
+  noteTrouble(
+    { collections: { stuck, undoFailed }, remove }: Run,
+    id: string,
+    trouble: Trouble | null,
+  ): void {
     stuck.delete(id);
     undoFailed.delete(id);
     if (trouble !== null) (trouble === 'stuck' ? stuck : undoFailed).set(id, true);
@@ -323,7 +327,8 @@ function wake(run: Run): void {
 }
 
 function pauseStuck(run: Run, problem: string): void {
-  const hint = run.state.cancelled === 'no' ? '' : '. The cancellation takes effect after a fix, or a retry with force';
+  const hint =
+    run.state.cancelled === 'no' ? '' : '. The cancellation takes effect after a fix, or a retry with force';
   update(run, { status: 'stuck', problem: shortText(problem) + hint, waitingFor: [] });
   const pauseMs = Math.min(stuckPauseMs.first * 2 ** run.state.tries++, stuckPauseMs.max);
   run.setTimer('retry', run.nowMs + pauseMs);

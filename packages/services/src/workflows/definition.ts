@@ -35,26 +35,10 @@ interface StepOptions {
   /** How often a failed attempt is repeated, at most 100. `NonRetryableError` ends the retries. Default: 20. */
   readonly retries?: number | undefined;
   /** The pause before a retry doubles from `delayMs` up to `delayMsMax`. Default: from 1 s up to 10 minutes. */
-  readonly backoff?:
-    | { readonly delayMs?: number | undefined; readonly delayMsMax?: number | undefined }
-    | undefined;
+  readonly backoff?: { readonly delayMs?: number; readonly delayMsMax?: number } | undefined;
   /** An attempt that takes longer fails with `ERR_ASK_TIMEOUT`. Default: no limit. */
   readonly attemptTimeoutMs?: number | undefined;
 }
-
-type ArgumentsOf<Step> = (Step extends { run: infer Run } ? Run : Step) extends (
-  first: never,
-  ...args: infer Args
-) => unknown
-  ? Args
-  : never;
-
-/** An `undo` gets the arguments of its step. */
-type CheckedUndos<Steps> = NoInfer<{
-  readonly [Name in keyof Steps]: Steps[Name] extends { undo: unknown }
-    ? { readonly undo: (context: StepContext, ...args: ArgumentsOf<Steps[Name]>) => unknown }
-    : unknown;
-}>;
 
 type Called<Handler> = Handler extends (first: never, ...args: infer Args) => infer Result
   ? (...args: Args) => Promise<Awaited<Result>>
@@ -137,7 +121,7 @@ export interface WorkflowCode {
  * ```
  */
 export function defineWorkflow<
-  Steps extends Record<string, StepFunction | StepOptions> = Record<never, never>,
+  Steps extends Record<string, StepFunction | StepOptions>,
   Input = void,
   Result = void,
 >(options: {
@@ -146,7 +130,7 @@ export function defineWorkflow<
   /** How long a run is kept after its end, from a second to `Infinity`. Default: seven days. */
   readonly keepMs?: number | undefined;
   /** The functions that do I/O, by name. Their arguments and results are values. */
-  readonly steps?: Steps & CheckedUndos<Steps>;
+  readonly steps?: Steps;
   /** It may await only what `flow` gives it, alone or through `Promise.all`, `Promise.race` and their relatives. */
   run(flow: Flow<Steps>, input: Input): Result | Promise<Result>;
 }): WorkflowDefinition<Input, Result> {
@@ -166,11 +150,15 @@ export function defineWorkflow<
   return { [codeKey]: code } as object as WorkflowDefinition<Input, Result>;
 }
 
+export function isWorkflowDefinition(given: unknown): given is WorkflowDefinition {
+  return codeKey in Object(given);
+}
+
 /** @throws CodedError ERR_OPTION_INVALID */
 export function codeOf(definition: unknown): WorkflowCode {
-  const code = (definition as { readonly [codeKey]?: WorkflowCode } | undefined)?.[codeKey];
-  if (code === undefined) throw invalid('definition', definition, 'the result of defineWorkflow()');
-  return code;
+  if (!isWorkflowDefinition(definition))
+    throw invalid('definition', definition, 'the result of defineWorkflow()');
+  return Reflect.get(definition, codeKey);
 }
 
 function stepOf(name: string, given: unknown): Step {
@@ -179,13 +167,17 @@ function stepOf(name: string, given: unknown): Step {
   if (name === 'then') throw invalid('steps', name, 'any other name, because `await` would call this step');
   const options = (typeof given === 'function' ? { run: given } : given) as StepOptions;
   const names = ['run', 'undo', 'retries', 'backoff', 'attemptTimeoutMs'];
-  if (typeof options !== 'object' || options === null || Object.keys(options).some((key) => !names.includes(key)))
+  if (
+    typeof options !== 'object' ||
+    options === null ||
+    Object.keys(options).some((key) => !names.includes(key))
+  )
     throw invalid(what, given, `a function, or an object with ${names.join(', ')}`);
   const { run, undo, retries = 20, backoff = {}, attemptTimeoutMs } = options;
   checkFunction(`${what}.run`, run);
   if (undo !== undefined) checkFunction(`${what}.undo`, undo);
   // The three options mean what they do for jobs, which have the same limits.
-  termsOf('', { retries, backoff, attemptTimeoutMs });
+  termsOf('', { retries, backoff, ...(attemptTimeoutMs !== undefined && { attemptTimeoutMs }) });
   const delayMs = backoff.delayMs ?? Math.min(1_000, backoff.delayMsMax ?? 1_000);
   const delayMsMax = backoff.delayMsMax ?? Math.max(600_000, delayMs);
   return { run, undo, retries, delayMs, delayMsMax, attemptTimeoutMs };

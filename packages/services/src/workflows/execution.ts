@@ -50,7 +50,8 @@ export class Execution implements ProgramHost {
 
   get waitingFor(): string[] {
     const names: string[] = [];
-    for (const name of this.#program.awaitedNotices) if (names.push(`notice ${name}`) === shownWaitsMax) return names;
+    for (const name of this.#program.awaitedNotices)
+      if (names.push(`notice ${name}`) === shownWaitsMax) return names;
     for (const { key, work } of this.wishes)
       if (names.push('to' in work ? `${key} (${work.to[1]})` : key) === shownWaitsMax) break;
     return names;
@@ -109,7 +110,8 @@ export class Execution implements ProgramHost {
     // The actor does not know that a halt has dropped a sleep.
     if ((phase === 'halting' || phase === 'undoing') && entry.key.startsWith('sleep ')) return;
     if (this.run.isForced) return void this.#spare.set(entry.key, entry);
-    const instead = bug === undefined ? `asks for ${this.waitingFor.join(', ') || 'nothing'}` : `fails: ${bug}`;
+    const instead =
+      bug === undefined ? `asks for ${this.waitingFor.join(', ') || 'nothing'}` : `fails: ${bug}`;
     this.mismatch = `the history has ${entry.key}, where the code ${instead}`;
   }
 }

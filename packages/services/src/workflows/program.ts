@@ -14,12 +14,12 @@ import {
   failureOf,
   type Outcome,
   type Payload,
-  payloadOf,
+  toPayload,
   printOf,
   type Request,
   type RunState,
   sleepAfter,
-  valueOf,
+  fromPayload,
 } from './run-format.ts';
 import type { StepAttempt, Wish, Wishes } from './wishes.ts';
 
@@ -127,13 +127,15 @@ export class Program {
   async #runBody(input: Payload): Promise<Ending> {
     let result: unknown;
     try {
-      result = await this.#code.run(this.#flow(), valueOf(input));
+      result = await this.#code.run(this.#flow(), fromPayload(input));
     } catch (thrown) {
       if (!isBug(thrown)) return { status: 'failed', error: failureOf(thrown) };
       return this.phase === 'running' ? this.#stopAt(describeBug(thrown)) : never();
     }
     if (this.phase !== 'running') return never();
-    return this.#checked('the result', () => Promise.resolve({ status: 'completed', result: payloadOf(result) }));
+    return this.#checked('the result', () =>
+      Promise.resolve({ status: 'completed', result: toPayload(result) }),
+    );
   }
 
   async #undoAll(): Promise<Failure[]> {
@@ -202,7 +204,7 @@ export class Program {
   }
 
   #step(name: string, step: Step, given: readonly unknown[]): Promise<unknown> {
-    const args = given.map(payloadOf);
+    const args = given.map(toPayload);
     const label = `step ${name}`;
     const key = this.#keyOf(label);
     const call = { step, run: step.run, label, args, idempotencyKey: printOf([this.#host.run.runId, key]) };
@@ -215,12 +217,17 @@ export class Program {
 
   /** @param onBegun called when the first attempt may begin */
   async #attempts(first: string, call: StepCall, onBegun?: () => void): Promise<Outcome | undefined> {
-    const print = printOf(call.args.map(valueOf));
+    const print = printOf(call.args.map(fromPayload));
     const isUndoing = this.phase === 'undoing';
     for (let attempt = 1; ; attempt++) {
       const key = attempt === 1 ? first : `${first}, attempt ${attempt}`;
       const work = { ...call, kind: 'step', attempt, isUndoing } as const;
-      const outcome = await this.#wish({ key, print, work, ...(attempt === 1 && onBegun && { onAdmitted: onBegun }) });
+      const outcome = await this.#wish({
+        key,
+        print,
+        work,
+        ...(attempt === 1 && onBegun && { onAdmitted: onBegun }),
+      });
       if (outcome === undefined || outcome.ok || outcome.retryMs === undefined) return outcome;
       if (this.phase === 'halting') return undefined;
       // The actor has begun this pause when it recorded the failure.
@@ -243,7 +250,7 @@ export class Program {
       const waiters = this.#waiters.get(name) ?? [];
       waiters.push(resolve);
       this.#waiters.set(name, waiters);
-    }).then(valueOf);
+    }).then(fromPayload);
   }
 
   #actor(to: Address): object {
@@ -264,14 +271,14 @@ export class Program {
   }
 
   #call(key: string, to: Address, method: string, given: readonly unknown[]): Promise<Outcome | undefined> {
-    const args = payloadOf(given) ?? null;
+    const args = toPayload(given) ?? null;
     const work: Request = { kind: 'call', to, method, args };
-    return this.#wish({ key, print: printOf([to, valueOf(args)]), work });
+    return this.#wish({ key, print: printOf([to, fromPayload(args)]), work });
   }
 
   #child(name: string, given: unknown): Promise<unknown> {
     checkGroupName('name', name);
-    const input = payloadOf(given);
+    const input = toPayload(given);
     const key = this.#keyOf(`child ${name}`);
     const to = [name, printOf([this.#host.run.runId, key])] as const;
     // The cancellation has to follow the start, so it waits until the actor has that.
@@ -280,7 +287,7 @@ export class Program {
         void this.#tracked(this.#call(`cancel of ${key}`, to, 'cancel', []));
     };
     const work = { kind: 'child', to, input } as const;
-    return this.#tracked(this.#wish({ key, print: printOf(valueOf(input)), work, onAsked }));
+    return this.#tracked(this.#wish({ key, print: printOf(fromPayload(input)), work, onAsked }));
   }
 
   #keyOf(label: string): string {
@@ -304,6 +311,6 @@ export class Program {
 
 function unwrap(outcome: Outcome | undefined): unknown {
   if (outcome === undefined) return never();
-  if (outcome.ok) return valueOf(outcome.value);
+  if (outcome.ok) return fromPayload(outcome.value);
   throw errorOf(outcome.error);
 }

@@ -11,11 +11,11 @@ import { defineTask } from '../jobs/task.ts';
 import { activeTrace } from '../tracing.ts';
 import runActor, { type Verdict } from './actor.ts';
 import { labelBytesMax, type WorkflowCode } from './definition.ts';
-import { errorOf, payloadOf, printOf, type TurnInput, troublesId, valueOf } from './run-format.ts';
+import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
+import { errorOf, toPayload, printOf, type TurnInput, troublesId, fromPayload } from './run-format.ts';
 import { eventOf, readInfo } from './run-info.ts';
 import type { RunActors } from './run-reader.ts';
 import { RunWorker } from './run-worker.ts';
-import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
 
 export class RunClient {
   readonly #name: string;
@@ -46,8 +46,8 @@ export class RunClient {
     });
     const task = defineTask(async (input: TurnInput, { signal }) => (await opened).run(input, signal));
     const queue = workflowQueueOf(name);
-    const settings = { work: [queue], threads: false, concurrency, ttlMs, modules: { [workflowTask]: task } };
-    const jobs = await Jobs.open(cluster, { ...limits, ...settings });
+    const settings = { work: [queue], threads: false, concurrency, modules: { [workflowTask]: task } };
+    const jobs = await Jobs.open(cluster, { ...limits, ...settings, ...(ttlMs !== undefined && { ttlMs }) });
     provide(
       queueClientOf(jobs)
         .reserve(queue, limits)
@@ -61,7 +61,13 @@ export class RunClient {
     return new RunClient(name, worker.runs, worker, jobs, nonce());
   }
 
-  private constructor(name: string, runs: RunActors, worker: RunWorker, jobs: Jobs | undefined, nonce: string) {
+  private constructor(
+    name: string,
+    runs: RunActors,
+    worker: RunWorker,
+    jobs: Jobs | undefined,
+    nonce: string,
+  ) {
     this.#name = name;
     this.#runs = runs;
     this.#worker = worker;
@@ -74,19 +80,20 @@ export class RunClient {
     const run = () => this.#runs.at(checkId(id), options);
     const expectOk = (verdict: Verdict, conflict = ''): void => {
       if (verdict === 'absent') throw this.#notFound(id);
-      if (verdict === 'conflict') throw new CodedError('ERR_CONFLICT', `${this.#describe(id)} ${conflict}`, { id });
+      if (verdict === 'conflict')
+        throw new CodedError('ERR_CONFLICT', `${this.#describe(id)} ${conflict}`, { id });
     };
     return {
       start: async (input) => {
-        const payload = payloadOf(input);
+        const payload = toPayload(input);
         const runId = printOf([this.#nonce, ++this.#starts]);
-        const verdict = await run().start(runId, printOf(valueOf(payload)), payload, activeTrace() ?? '');
+        const verdict = await run().start(runId, printOf(fromPayload(payload)), payload, activeTrace() ?? '');
         expectOk(verdict, 'has been started with another input');
       },
       notify: async (name, value) => {
         checkName('name', name, 1, labelBytesMax);
-        const payload = payloadOf(value);
-        const verdict = await run().notify(name, printOf(valueOf(payload)), payload);
+        const payload = toPayload(value);
+        const verdict = await run().notify(name, printOf(fromPayload(payload)), payload);
         expectOk(verdict, `has ended, or has another value for the notice ${JSON.stringify(name)}`);
       },
       cancel: async () => expectOk(await run().cancel()),
@@ -122,11 +129,12 @@ export class RunClient {
       if (id === troublesId || state.end !== null) continue;
       const problem = await this.#worker.review(id, state, options.signal);
       // The history of a run that has been removed meanwhile fits no code.
-      if (problem !== undefined && (await this.#runs.get(id, options))?.runId === state.runId) yield { id, problem };
+      if (problem !== undefined && (await this.#runs.get(id, options))?.runId === state.runId)
+        yield { id, problem };
     }
   }
 
-  async close(options: CallOptions & { readonly drainMs?: number | undefined }): Promise<void> {
+  async close(options: CallOptions & { readonly drainMs?: number }): Promise<void> {
     this.#worker.close();
     try {
       await this.#jobs?.close(options);
@@ -142,7 +150,8 @@ export class RunClient {
       if (state === undefined || state.runId !== runId) throw this.#notFound(id);
       if (state.end === null) continue;
       const { status, error } = state.end;
-      if (status === 'cancelled') throw new CodedError('ERR_ABORTED', `${this.#describe(id)} was cancelled`, { id });
+      if (status === 'cancelled')
+        throw new CodedError('ERR_ABORTED', `${this.#describe(id)} was cancelled`, { id });
       if (error !== undefined) {
         const line = `${this.#describe(id)} has failed: ${error.message}`;
         throw new CodedError('ERR_TASK_FAILED', line, { id }, { cause: errorOf(error) });
@@ -159,7 +168,9 @@ export class RunClient {
   }
 
   #notFound(id: string): CodedError {
-    return new CodedError('ERR_NOT_FOUND', `${this.#describe(id)} does not exist, or is no longer kept`, { id });
+    return new CodedError('ERR_NOT_FOUND', `${this.#describe(id)} does not exist, or is no longer kept`, {
+      id,
+    });
   }
 }
 

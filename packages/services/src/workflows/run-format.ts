@@ -47,7 +47,12 @@ export type Event =
       readonly dueAtMs?: number;
       readonly to?: Address;
     }
-  | ({ readonly kind: 'settled'; readonly key: string; readonly print?: string; readonly tookMs?: number } & Outcome)
+  | ({
+      readonly kind: 'settled';
+      readonly key: string;
+      readonly print?: string;
+      readonly tookMs?: number;
+    } & Outcome)
   | { readonly kind: 'ended'; readonly status: End['status']; readonly value?: Payload };
 
 export type Entry = Event & { readonly atMs: number };
@@ -114,11 +119,11 @@ export type Lease = readonly [runId: string, epoch: number];
 export const sleepAfter = (key: string): string => `sleep after ${key}`;
 
 /** @throws CodedError ERR_OPTION_INVALID */
-export function payloadOf(value: unknown): Payload {
+export function toPayload(value: unknown): Payload {
   return value === undefined ? undefined : toStored(value, payloadBytesMax);
 }
 
-export function valueOf(payload: Payload): unknown {
+export function fromPayload(payload: Payload): unknown {
   return payload === undefined || payload === null ? payload : fromStored(payload);
 }
 
@@ -146,7 +151,7 @@ export function errorOf({ message, code, details }: Failure): Error {
 /** An outcome for a value that may be too large, or of a type that cannot be stored. */
 export function outcomeOfValue(key: string, value: unknown): Outcome {
   try {
-    return { ok: true, value: payloadOf(value) };
+    return { ok: true, value: toPayload(value) };
   } catch (error) {
     const message = `the result of ${key} cannot be stored: ${failureOf(error).message}`;
     return { ok: false, error: { message: shortText(message), code: 'ERR_VALUE_INVALID' } };
@@ -172,7 +177,7 @@ export function requireKnownFormat(id: string, { format }: Pick<RunState, 'forma
   throw new CodedError('ERR_UPGRADE_PENDING', line, { needed: format, inForce: workflowFormat });
 }
 
-/** Equal values have equal prints, in any order of their fields. @param value one that `valueOf` has returned */
+/** Equal values have equal prints, in any order of their fields. @param value one that `fromPayload` has returned */
 export function printOf(value: unknown): string {
   const hash = createHash('sha256');
   feed(hash, value);

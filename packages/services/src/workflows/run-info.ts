@@ -1,8 +1,15 @@
 /** A run and its history as callers and tools see them. */
 import type { CallOptions } from '@quorate/consensus';
-import { type Entry, errorOf, type Payload, type RunState, requireKnownFormat, valueOf } from './run-format.ts';
-import type { RunActors } from './run-reader.ts';
 import type { WorkflowEvent, WorkflowInfo } from './run-api.ts';
+import {
+  type Entry,
+  errorOf,
+  type Payload,
+  type RunState,
+  requireKnownFormat,
+  fromPayload,
+} from './run-format.ts';
+import type { RunActors } from './run-reader.ts';
 
 /** A large result is read from the history. @returns undefined if the run has been removed meanwhile */
 export async function readInfo(
@@ -11,7 +18,8 @@ export async function readInfo(
   state: RunState,
   options: CallOptions,
 ): Promise<WorkflowInfo | undefined> {
-  if (state.end === null || state.end.result !== undefined) return infoOf(id, state, state.end?.result?.value);
+  if (state.end === null || state.end.result !== undefined)
+    return infoOf(id, state, state.end?.result?.value);
   const read = await runs.read(id, { history: { from: state.length - 1, limit: 1 } }, options);
   const last = read?.state.runId === state.runId ? read.collections.history.entries[0]?.[1] : undefined;
   return last?.kind === 'ended' ? infoOf(id, state, last.value) : undefined;
@@ -28,7 +36,7 @@ export function infoOf(id: string, state: RunState, result: Payload): WorkflowIn
     endedAtMs: end?.atMs,
     waitingFor,
     problem: problem || undefined,
-    result: valueOf(result),
+    result: fromPayload(result),
     error: end?.error && errorOf(end.error),
     undoErrors: end?.undoErrors?.map(errorOf),
   };
@@ -38,9 +46,9 @@ export function eventOf(entry: Entry): WorkflowEvent {
   const { atMs } = entry;
   switch (entry.kind) {
     case 'started':
-      return { atMs, type: 'started', name: 'run', value: valueOf(entry.value) };
+      return { atMs, type: 'started', name: 'run', value: fromPayload(entry.value) };
     case 'notified':
-      return { atMs, type: 'notified', name: `notice ${entry.key}`, value: valueOf(entry.value) };
+      return { atMs, type: 'notified', name: `notice ${entry.key}`, value: fromPayload(entry.value) };
     case 'cancelled':
       return { atMs, type: 'cancelling', name: 'run' };
     case 'asked': {
@@ -49,11 +57,11 @@ export function eventOf(entry: Entry): WorkflowEvent {
     }
     case 'settled': {
       const { key: name, tookMs } = entry;
-      if (entry.ok) return { atMs, type: 'completed', name, tookMs, value: valueOf(entry.value) };
+      if (entry.ok) return { atMs, type: 'completed', name, tookMs, value: fromPayload(entry.value) };
       const dueAtMs = entry.retryMs === undefined ? undefined : atMs + entry.retryMs;
       return { atMs, type: 'failed', name, tookMs, error: errorOf(entry.error), dueAtMs };
     }
     case 'ended':
-      return { atMs, type: entry.status, name: 'run', value: valueOf(entry.value) };
+      return { atMs, type: entry.status, name: 'run', value: fromPayload(entry.value) };
   }
 }

@@ -63,7 +63,9 @@ export class RunWorker implements TurnParts {
     const [id] = input;
     const former = this.#uncache(id);
     const worker = { name: this.#name, version: this.#code.version, trace: activeTrace() ?? '' };
-    const begun = await this.runs.at(id, { ...patient, signal }).begin(input, worker, former?.execution.seen ?? 0);
+    const begun = await this.runs
+      .at(id, { ...patient, signal })
+      .begin(input, worker, former?.execution.seen ?? 0);
     if (begun === null) return null;
     const { state } = begun;
     requireKnownFormat(id, state);
@@ -108,7 +110,11 @@ export class RunWorker implements TurnParts {
   #cache(cached: Cached): void {
     const { execution } = cached;
     // The next turn reports the problem. If this call fails, the turn after the next entry does.
-    execution.onStray = () => void this.runs.at(execution.id).retry(false).catch(() => undefined);
+    execution.onStray = () =>
+      void this.runs
+        .at(execution.id)
+        .retry(false)
+        .catch(() => undefined);
     this.#uncache(execution.id);
     this.#cached.set(execution.id, cached);
     this.#cachedBytes += execution.bytes;

@@ -4,7 +4,7 @@ import { whenAborted } from '@quorate/core/internal';
 import { isNonRetryable } from '../jobs/task.ts';
 import { traceStep } from '../tracing.ts';
 import { describeBug, isBug } from './program.ts';
-import { failureOf, type Outcome, outcomeOfValue, valueOf } from './run-format.ts';
+import { failureOf, type Outcome, outcomeOfValue, fromPayload } from './run-format.ts';
 import type { StepAttempt } from './wishes.ts';
 
 /** A bug in an undo is not recorded, so that the run is stuck until the undo works. */
@@ -24,11 +24,20 @@ export async function attemptStep(
     if (isUndoing && isBug(thrown)) return { bug: `${key} has thrown ${describeBug(thrown)}` };
     const error = failureOf(thrown);
     if (isNonRetryable(thrown) || (attempt > step.retries && !isUndoing)) return { ok: false, error };
-    return { ok: false, error, retryMs: Math.min(step.delayMs * 2 ** Math.min(attempt - 1, 60), step.delayMsMax) };
+    return {
+      ok: false,
+      error,
+      retryMs: Math.min(step.delayMs * 2 ** Math.min(attempt - 1, 60), step.delayMsMax),
+    };
   }
 }
 
-async function runInTime(key: string, work: StepAttempt, clock: Clock, stopped: AbortSignal): Promise<unknown> {
+async function runInTime(
+  key: string,
+  work: StepAttempt,
+  clock: Clock,
+  stopped: AbortSignal,
+): Promise<unknown> {
   const { attemptTimeoutMs } = work.step;
   const ended = new AbortController();
   const stopFollowing = whenAborted(stopped, () => ended.abort(stopped.reason));
@@ -43,7 +52,7 @@ async function runInTime(key: string, work: StepAttempt, clock: Clock, stopped: 
           ended.abort(late);
         });
       const context = { key: work.idempotencyKey, attempt: work.attempt, signal: ended.signal };
-      Promise.resolve(work.run(context, ...work.args.map(valueOf))).then(resolve, reject);
+      Promise.resolve(work.run(context, ...work.args.map(fromPayload))).then(resolve, reject);
     });
   } finally {
     timer?.cancel();

@@ -119,7 +119,13 @@ export class Turn {
       const run = `the run ${JSON.stringify(this.#execution.id)}`;
       warnings.warn(work.label, `${key} of ${run} ${verdict}: ${outcome.error.message}`);
     }
-    const event = { kind: 'settled', key, print, tookMs: Math.round(clock.nowMs() - beganAtMs), ...outcome } as const;
+    const event = {
+      kind: 'settled',
+      key,
+      print,
+      tookMs: Math.round(clock.nowMs() - beganAtMs),
+      ...outcome,
+    } as const;
     await this.#store(event, this.#run().record(this.lease, event));
     this.#hasRecordedStep = true;
   }

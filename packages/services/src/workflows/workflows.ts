@@ -85,7 +85,7 @@ export class Workflows<Input = unknown, Result = unknown> implements AsyncDispos
   }
 
   /** Begins no further step. The running ones get `drainMs` to finish, and are otherwise repeated by another worker. */
-  close(options: CallOptions & { readonly drainMs?: number | undefined } = {}): Promise<void> {
+  close(options: CallOptions & { readonly drainMs?: number } = {}): Promise<void> {
     return this.#client.close(options);
   }
 

@@ -12,7 +12,8 @@ const code = (code: string) => ({ code });
 async function troubles({ cluster }: Shop): Promise<{ stuck: number; undoFailed: number }> {
   await cluster.sleep(200);
   await using runs = await DurableActors.open(cluster, 'order', runActor);
-  const { stuck, undoFailed } = (await runs.read(troublesId, { stuck: {}, undoFailed: {} }))?.collections ?? {};
+  const { stuck, undoFailed } =
+    (await runs.read(troublesId, { stuck: {}, undoFailed: {} }))?.collections ?? {};
   return { stuck: stuck?.size ?? 0, undoFailed: undoFailed?.size ?? 0 };
 }
 
@@ -42,7 +43,9 @@ test('a run takes steps, retries, calls, sleeps and notices, and another worker 
       status: 'waiting',
       waitingFor: ['notice shipped', 'sleep #1'],
     });
-    expect(await ordinary.queues()).toMatchObject([{ waiting: 0, running: 0, delayed: 0, failedAttempts: 0 }]);
+    expect(await ordinary.queues()).toMatchObject([
+      { waiting: 0, running: 0, delayed: 0, failedAttempts: 0 },
+    ]);
     await first.close();
 
     const client = await open(order, { work: false });
@@ -190,7 +193,10 @@ test('code that does not fit runs no step, and a version, a rollback or force co
     await careless.close();
 
     await (await shop.open(versioned)).at('b').result();
-    expect([await troubles(shop), ran]).toEqual([{ stuck: 0, undoFailed: 0 }, ['old', 'old', 'last', 'last']]);
+    expect([await troubles(shop), ran]).toEqual([
+      { stuck: 0, undoFailed: 0 },
+      ['old', 'old', 'last', 'last'],
+    ]);
   }));
 
 test('mistakes make a run stuck instead of undoing it, and a result that cannot be stored fails its step', () =>
@@ -224,7 +230,10 @@ test('mistakes make a run stuck instead of undoing it, and a result that cannot 
     expect(await orders.at('step').result()).toBe('ERR_VALUE_INVALID');
     await cluster.sleep(2_000);
     for (const [id, problem] of Object.entries(problems))
-      expect(await orders.get(id)).toMatchObject({ status: 'stuck', problem: expect.stringMatching(problem) });
+      expect(await orders.get(id)).toMatchObject({
+        status: 'stuck',
+        problem: expect.stringMatching(problem),
+      });
     expect(undos).toBe(0);
     await orders.at('typo').cancel();
     await expect(orders.at('typo').result()).rejects.toMatchObject(code('ERR_ABORTED'));
@@ -246,7 +255,11 @@ test('under faults each call counts once, and no recorded step runs again', () =
         },
         async run({ id, steps, call, sleep }) {
           for (let round = 0; round < 4; round++)
-            await Promise.all([steps.work(id, round), call<typeof stock>('stock', 'tea').add(1), sleep(1_500)]);
+            await Promise.all([
+              steps.work(id, round),
+              call<typeof stock>('stock', 'tea').add(1),
+              sleep(1_500),
+            ]);
         },
       });
       const [orders] = [await open(order), await open(order)];

@@ -17,7 +17,8 @@ export function replacementsOf(modules: unknown = {}): Replacements {
   if (typeof modules !== 'object' || modules === null || Symbol.iterator in modules || isTask(modules))
     throw invalid('modules', modules, 'an object such as { [url.href]: defineTask(run) }');
   return Object.entries(modules).map(([url, task]) => {
-    if (url !== workflowTask && !(url.startsWith('file:') && URL.canParse(url))) throw invalid('modules', url, 'file URLs as keys');
+    if (url !== workflowTask && !(url.startsWith('file:') && URL.canParse(url)))
+      throw invalid('modules', url, 'file URLs as keys');
     if (!isTask(task)) throw invalid(`modules[${url}]`, task, 'what defineTask returns');
     return [new URL(url), task];
   });

@@ -292,7 +292,8 @@ export class QueueTable {
 
   /** The first job of this tier, or the one with this key, if only its losses keep the worker from taking it. */
   findSuspect({ queues, skipped }: Selection, tier: Tier, key?: TaskKey): WaitingTask | undefined {
-    const isServed = (name: string): boolean => queues === null ? this.#openToAll.has(name) : this.#open.has(name) && queues.includes(name);
+    const isServed = (name: string): boolean =>
+      queues === null ? this.#openToAll.has(name) : this.#open.has(name) && queues.includes(name);
     const fits = (number: number | undefined): WaitingTask | undefined => {
       if (number === undefined || !this.index.byNumber.has(number)) return undefined;
       const { id, state, losses, terms } = this.index.at(number);
@@ -452,7 +453,9 @@ export class QueueTable {
     return chained<QueueTableRow>(
       this.#lastQueue === '' ? [] : [['turn', this.#lastQueue]],
       rowsOfQueues(queues),
-      [...this.index.queues].flatMap(([name, queue]) => (queue.isReserved ? [['reserved', name] as const] : [])),
+      [...this.index.queues].flatMap(([name, queue]) =>
+        queue.isReserved ? [['reserved', name] as const] : [],
+      ),
       mapped(this.#attempts.range(), ([, attempt]) => ['attempt', attempt]),
     );
   }
