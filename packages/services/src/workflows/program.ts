@@ -12,14 +12,14 @@ import {
   errorOf,
   type Failure,
   failureOf,
+  fromPayload,
   type Outcome,
   type Payload,
-  toPayload,
   printOf,
   type Request,
   type RunState,
   sleepAfter,
-  fromPayload,
+  toPayload,
 } from './run-format.ts';
 import type { StepAttempt, Wish, Wishes } from './wishes.ts';
 

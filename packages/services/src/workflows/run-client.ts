@@ -12,7 +12,7 @@ import { activeTrace } from '../tracing.ts';
 import runActor, { type Verdict } from './actor.ts';
 import { labelBytesMax, type WorkflowCode } from './definition.ts';
 import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
-import { errorOf, toPayload, printOf, type TurnInput, troublesId, fromPayload } from './run-format.ts';
+import { errorOf, fromPayload, printOf, type TurnInput, toPayload, troublesId } from './run-format.ts';
 import { eventOf, readInfo } from './run-info.ts';
 import type { RunActors } from './run-reader.ts';
 import { RunWorker } from './run-worker.ts';

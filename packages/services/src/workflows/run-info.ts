@@ -4,10 +4,10 @@ import type { WorkflowEvent, WorkflowInfo } from './run-api.ts';
 import {
   type Entry,
   errorOf,
+  fromPayload,
   type Payload,
   type RunState,
   requireKnownFormat,
-  fromPayload,
 } from './run-format.ts';
 import type { RunActors } from './run-reader.ts';
 

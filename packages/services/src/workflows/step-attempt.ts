@@ -4,7 +4,7 @@ import { whenAborted } from '@quorate/core/internal';
 import { isNonRetryable } from '../jobs/task.ts';
 import { traceStep } from '../tracing.ts';
 import { describeBug, isBug } from './program.ts';
-import { failureOf, type Outcome, outcomeOfValue, fromPayload } from './run-format.ts';
+import { failureOf, fromPayload, type Outcome, outcomeOfValue } from './run-format.ts';
 import type { StepAttempt } from './wishes.ts';
 
 /** A bug in an undo is not recorded, so that the run is stuck until the undo works. */
