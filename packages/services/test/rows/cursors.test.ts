@@ -1,7 +1,8 @@
-import type { JobCursor, JobsReading, RowHost, RowPoll } from '@quorate/consensus/internal';
+import type { JobCursor, JobsReading, RowHost, RowPoll, RowRequest } from '@quorate/consensus/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { AgreedTime } from '../../src/actors/rows/agreed-time.ts';
 import { JobCursors } from '../../src/actors/rows/job-cursors.ts';
+import { Loader, type LoaderParts } from '../../src/actors/rows/loader.ts';
 import { MailCursors } from '../../src/actors/rows/mail-cursors.ts';
 import { type Polled, Poller } from '../../src/actors/rows/poller.ts';
 import { WakeQueue } from '../../src/actors/rows/wake-queue.ts';
@@ -82,4 +83,24 @@ test('twice a minute, each search of a poll begins at the start', async () => {
     [0, 0, 0],
   ]);
   expect(starts.length).toBeGreaterThan(100);
+});
+
+test('a load takes few messages of an actor whose last round has reached few, until a round reaches all', async () => {
+  const found = { number: 1, retryMs: null };
+  const limits: number[] = [];
+  const load = async ({ wanted }: RowRequest) => {
+    limits.push(wanted[1]?.mail ?? 0);
+    return { items: [null, { messages: [], hasMore: true, found }], turns: new Map() };
+  };
+  const loader = new Loader({
+    rows: { load },
+    time: { now: () => ({}) },
+    backlogs: {},
+  } as unknown as LoaderParts);
+  for (const reached of [100, 1, 0, 16, 0]) {
+    const [view] = await loader.read([{ id: 'hub', mail: found }], 500);
+    for (const loaded of view.ready) loaded.mail = { count: limits.at(-1) ?? 0, hasMore: true, found };
+    loader.noteReached(view, new Map([['hub', reached]]));
+  }
+  expect(limits).toEqual([256, 200, 16, 16, 256]);
 });

@@ -23,6 +23,8 @@ export class Batch {
   readonly rows: RowBatch & RowContents;
   /** The actors that may have further messages to run, and where their lanes are. */
   readonly withMail = new Map<string, MailCursor>();
+  /** How many messages of each actor were handled, or have failed. */
+  readonly reached = new Map<string, number>();
   readonly #view: View;
   readonly #stamp: BatchOptions['stamp'];
   readonly #written: [LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]][] = [];
@@ -64,7 +66,9 @@ export class Batch {
       const change = byId.get(id);
       this.#add(loaded, change === undefined ? actor : changed(actor, change, tag), change);
       if (change !== undefined) addContents(this.rows, change, view, claims);
-      const mail = view.left.has(id) ? undefined : mailAfter(loaded, change);
+      const [, , handled = [], failed = []] = change?.[5] ?? [];
+      if (loaded.mail !== undefined) this.reached.set(id, handled.length + failed.length);
+      const mail = view.left.has(id) ? undefined : mailAfter(loaded, handled, failed.length);
       if (mail !== undefined) this.withMail.set(id, mail);
       // Another instance has changed the actor under a handler, which is a conflict even if nothing is written.
       if (entries?.discarded === 'changed') held.add(id);
@@ -137,10 +141,13 @@ export class Batch {
   }
 }
 
-function mailAfter({ mail }: LoadedActor, change: Change | undefined): MailCursor | undefined {
+function mailAfter(
+  { mail }: LoadedActor,
+  handled: readonly number[],
+  failures: number,
+): MailCursor | undefined {
   if (mail === undefined) return undefined;
-  const [, , handled = [], failed = []] = change?.[5] ?? [];
-  if (!mail.hasMore && mail.count <= handled.length + failed.length) return undefined;
+  if (!mail.hasMore && mail.count <= handled.length + failures) return undefined;
   // A retry that succeeds frees the rest of its lane, which may be older than all lanes that were ready.
   return earlierOf(mail.found, { number: handled.length > 0 ? Math.min(...handled) : null, retryMs: null });
 }

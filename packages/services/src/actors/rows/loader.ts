@@ -40,12 +40,14 @@ type Item = readonly [Need, RowRequest['wanted'][number]];
 
 /** A proposer runs no more messages in one entry. */
 const mailPerLoad = 1_024;
-const mailPerActor = { min: 2, max: 256 };
-const missesMax = 4_096;
+const mailPerActor = { min: 2, behind: 16, max: 256 };
+const [missesMax, behindMax] = [4_096, 4_096];
 
 export class Loader {
   /** Calls and wakes have their own, or the rounds of one would undo what those of the other have found. */
   readonly #misses = { calls: new Map<string, Misses>(), wakes: new Map<string, Misses>() };
+  /** How many messages to load for the actors whose last round has not reached all that it had loaded. */
+  readonly #behind = new Map<string, number>();
   readonly #parts: LoaderParts;
   #defaults = new Defaults();
   #defaultsVersion = '';
@@ -74,7 +76,11 @@ export class Loader {
         if (hasCollections) items.push([need, { id, spans: this.#missesOf(need)?.spans ?? [] }]);
       }
       if (need.key !== undefined) items.push([need, { id, key: textKey(need.key) }]);
-      else if (need.mail) items.push([need, { id, mail, mailFrom: need.mail }]);
+      else if (need.mail)
+        items.push([
+          need,
+          { id, mail: Math.min(mail, this.#behind.get(need.id) ?? mail), mailFrom: need.mail },
+        ]);
       return items.length;
     });
     const wanted = items.map((item) => item[1]);
@@ -99,6 +105,17 @@ export class Loader {
       const misses = entries?.endRound();
       if (misses === undefined) known.delete(id);
       else known.set(id, misses);
+    }
+  }
+
+  /** A round ends at its first slow turn, so it would load the backlog of a slow actor again for each message. */
+  noteReached({ ready }: View, reached: ReadonlyMap<string, number>): void {
+    if (this.#behind.size > behindMax) this.#behind.clear();
+    for (const { id, mail } of ready) {
+      const count = reached.get(id) ?? 0;
+      if (mail === undefined) continue;
+      if (count < mail.count) this.#behind.set(id, Math.max(mailPerActor.behind, 2 * count));
+      else this.#behind.delete(id);
     }
   }
 

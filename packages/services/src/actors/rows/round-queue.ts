@@ -166,7 +166,8 @@ export class RoundQueue {
     const [view, covered] = await this.#load(needs);
     for (const need of needs.slice(covered.length)) this.#wakes.add(need);
     for (const { id, mail } of view.ready) if (mail !== undefined) this.#cursors.noteLoaded(id, mail.found);
-    const { stored, lost, withMail } = await this.#run(view, []);
+    const { stored, lost, withMail, reached } = await this.#run(view, []);
+    this.#parts.loader.noteReached(view, reached);
     for (const [id, found] of withMail) this.#wakes.add({ id, mail: this.#cursors.of(id, found) });
     for (const need of covered) {
       const { turn, mail } = view.loaded.get(need.id) ?? {};

@@ -32,7 +32,7 @@ export interface RunnerParts extends RoundParts {
   readonly onStored: (output: Pick<RowContents, 'sent' | 'jobs'>) => void;
 }
 
-export interface RoundResult extends Pick<Batch, 'withMail'> {
+export interface RoundResult extends Pick<Batch, 'withMail' | 'reached'> {
   /** One for each call. */
   readonly logged: readonly (LoggedCall | LoggedKeyedCall)[];
   /** Whether each change has counted. */
@@ -78,7 +78,7 @@ export class RoundRunner {
     // Rounds of several definitions can commit in another order than they were loaded in, so the view's time could fall.
     const agreedMs = time.now().nowMs;
     const batch = new Batch(view, effects, { kind, turnMs, agreedMs, isWake, claims, stamp: host.stamp() });
-    const { rows, withMail } = batch;
+    const { rows, withMail, reached } = batch;
     const logged = (entry?.commands ?? []) as RoundResult['logged'];
     let stored: boolean[] = [];
     try {
@@ -89,7 +89,7 @@ export class RoundRunner {
       onStored({ sent: rows.sent.filter(counts), jobs: rows.jobs.filter(counts) });
       batch.applyToView(lost);
       stored = effects?.[2].map(([id]) => !lost.has(id)) ?? [];
-      return { logged, stored, lost, withMail };
+      return { logged, stored, lost, withMail, reached };
     } finally {
       // The database keeps the turns. Like a wake, a round takes no place in the proposer's own queues.
       if (effects !== undefined)
