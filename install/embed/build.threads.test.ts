@@ -152,6 +152,26 @@ test('a failed build names the file and the cure, and leaves the former output w
   });
 });
 
+test('a re-export that would fail to load is rejected, and its cure works', async () => {
+  const app = roomApp();
+  app.write('actors/deep/50% #1.ts', 'export type Size = number; export const size = 2;');
+  const from = `from '@/actors/deep/50% #1';`;
+  const { build, server } = builderOf(app);
+  app.write('actors/sizes.ts', `export { Size, size } ${from}`);
+  await expect(build()).rejects.toThrow(
+    /^actors\/sizes.ts takes "Size" from actors\/deep\/50% #1.ts, .* "export type \{ Size \}"/,
+  );
+  app.write('actors/sizes.ts', `export type { Size } ${from} export * from '../lib/barrel';`);
+  app.write('lib/barrel.ts', `export * ${from}`);
+  app.write('actors/box.ts', `import { size } from './sizes'; export default size;`);
+  await expect(build()).rejects.toThrow(
+    /^actors\/box.ts takes "size" from actors\/sizes.ts, .* "export \{ size \}" there/,
+  );
+  app.write('lib/barrel.ts', `export { size } ${from}`);
+  await build();
+  expect(await server.run(`return (await import('./.quorate/box.js')).default;`)).toBe(2);
+});
+
 test('a build replaces only what a build has made', async () => {
   const app = roomApp();
   const { build } = builderOf(app);

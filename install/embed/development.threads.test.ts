@@ -51,8 +51,9 @@ test('edits of an actor, a helper and a task take effect, and data in memory sta
     expect(await server.run(`return former.actors.room.at('a').ping();`)).toBe('pong');
   }
   app.write('actors/more.ts', `export default { ping: () => 'pong' };`);
-  expect(await server.run('return former === (await quorate.open());')).toBe(true);
+  await server.run('globalThis.former = await quorate.open();');
   rmSync(join(app.folder, '.quorate'), { recursive: true });
+  expect(await server.run('return former === (await quorate.open());')).toBe(true);
   expect(await server.run(bumpAndGreet)).toEqual([21, 'Hi, Ann!']);
 
   const afterNewKey = await server.run(`
@@ -66,6 +67,25 @@ test('edits of an actor, a helper and a task take effect, and data in memory sta
   await server.run('await quorate.close();');
   expect(temporary()).toEqual([]);
   expect(server.stderr()).toBe('');
+});
+
+test('a module that has failed to load is loaded again after it is saved unchanged', async () => {
+  const app = roomApp();
+  const reading = (file: string) => `import { readFileSync } from 'node:fs'; readFileSync('${file}');`;
+  // Two modules import the helper, so it is built into a file of its own.
+  const step = `${reading('for-helper')} export const step = 1;`;
+  const task = `import '../lib/step'; ${reading('for-task')} ${greet}`;
+  app.write('lib/step.ts', step);
+  app.write('actors/greet.ts', task);
+  const server = startDevelopment(app, `storage: 'memory', jobs: { threads: false }`);
+  const once = bumpAndGreet.replace(`'Ann'`, `'Ann', { retries: 0 }`);
+  await expect(server.run(once)).rejects.toThrow('for-helper');
+  app.write('for-helper', '');
+  app.write('lib/step.ts', step);
+  await expect(server.run(once)).rejects.toThrow('for-task');
+  app.write('for-task', '');
+  app.write('actors/greet.ts', task);
+  expect(await server.run(once)).toEqual([2, 'Hello, Ann!']);
 });
 
 test('an edit of a text takes effect, and neither a task nor another folder starts a second cluster', async () => {

@@ -146,6 +146,10 @@ test('a build that is missing, out of date or out of place is rejected, and the 
     invalid('create actors/greeet.ts or correct the key. The build has greet, parts/unit, room'),
   );
   await expect(open()).rejects.toMatchObject(invalid('is a development build'));
+  await buildModules(`{ folder: 'lib' }`);
+  await expect(open()).rejects.toMatchObject(
+    invalid('was built from the folder lib, but embed uses actors: run "quorate build actors"'),
+  );
   await buildModules();
   await expect(open('actors: { greet: {} }')).rejects.toMatchObject(invalid('created by defineDurableActor'));
   await expect(open(`storage: { directory: '.quorate/data' }`)).rejects.toThrow('the next build deletes');
@@ -177,6 +181,23 @@ test('a build that is missing, out of date or out of place is rejected, and the 
   ).rejects.toMatchObject(invalid(`${elsewhere.folder}/.quorate is outside of`));
 });
 
+test("an app in a monorepo runs its own build, and not the root's", async () => {
+  const app = emptyApp();
+  linkQuorate(app);
+  const task = (text: string) =>
+    `import { defineTask } from 'quorate/services'; export default defineTask(() => '${text}');`;
+  app.write('actors/whose.ts', task('root'));
+  app.write('apps/web/actors/whose.ts', task('web'));
+  app.write('main.mjs', `import { buildModules, embed } from 'quorate/embed'; ${commandLoop}`);
+  const whose = await startServer(app, 'main.mjs').run(`
+    await buildModules();
+    process.chdir('apps/web');
+    await buildModules();
+    const { jobs, tasks } = await embed({ tasks: { whose: {} }, jobs: { threads: false }, storage: 'memory', nodes: 1 }).open();
+    return jobs.run(tasks.whose);`);
+  expect(whose).toBe('web');
+});
+
 test('a CommonJS app runs state machines, and tasks on its event loop', async () => {
   const app = emptyApp();
   linkQuorate(app);
@@ -197,7 +218,7 @@ test('a CommonJS app runs state machines, and tasks on its event loop', async ()
     'main.cjs',
     `const { embed, buildModules } = require('quorate/embed');
      const sum = require('./src/actors/sum.cjs');
-     const quorate = embed({ stateMachines: { sum }, tasks: { 'math/twice': {} }, jobs: { threads: false }, storage: 'memory', nodes: 1 });
+     const quorate = embed({ folder: 'src/actors', stateMachines: { sum }, tasks: { 'math/twice': {} }, jobs: { threads: false }, storage: 'memory', nodes: 1 });
      ${commandLoop}`,
   );
   const results = await startServer(app, 'main.cjs').run(`

@@ -16,12 +16,14 @@ export class BuiltModules {
   readonly #sources: readonly string[];
 
   /**
-   * The output of `quorate build` in the app root, or else in the working directory.
+   * The output of `quorate build` in the working directory or the app root.
    * @throws CodedError ERR_MODULE_INVALID
    */
   static find(folder: string): BuiltModules {
-    const roots = [fileURLToPath(appRootAround(process.cwd())), '.'];
-    const places = [...new Set(roots.map((root) => resolve(root, outputName)))];
+    const root = fileURLToPath(appRootAround(process.cwd()));
+    // An app in a monorepo lies inside the root. Nuxt's output is started from outside, where another build may lie.
+    const bases = join(process.cwd(), '/').startsWith(root) ? ['.', root] : [root, '.'];
+    const places = [...new Set(bases.map((base) => resolve(base, outputName)))];
     const output = places.find((place) => existsSync(join(place, 'package.json')));
     const manifest = output === undefined ? undefined : manifestIn(output);
     if (output === undefined || manifest === undefined)
@@ -32,6 +34,11 @@ export class BuiltModules {
     if (manifest.developmentId !== undefined)
       throw buildInvalid(
         `${output} is a development build, which may be out of date: run "quorate build", or set the option reload`,
+      );
+    if (!bases.some((base) => resolve(base, manifest.folder) === resolve(folder)))
+      throw buildInvalid(
+        `${output} was built from the folder ${manifest.folder}, but embed uses ${folder}: run "quorate build ${folder}", ` +
+          `or set the option folder to ${manifest.folder}`,
       );
     return new BuiltModules(output, manifest, folder);
   }

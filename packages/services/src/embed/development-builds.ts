@@ -1,8 +1,8 @@
 /** Builds the folder again whenever a file that the last build has read was edited. */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { systemClock } from '@quorate/core';
 import { build, type CheckedBuildOptions } from './build/build-modules.ts';
-import { modulesIn } from './build/source-folder.ts';
+import { changedAtMsOf, modulesIn } from './build/source-folder.ts';
 import { BuiltModules } from './built-modules.ts';
 
 /** The times of files come from a coarser clock than that of the process. */
@@ -38,9 +38,4 @@ export class DevelopmentBuilds {
 
 function stampOf(options: CheckedBuildOptions, inputs: readonly string[]): string {
   return JSON.stringify([options, [...modulesIn(options.folder)], inputs.map(changedAtMsOf)]);
-}
-
-/** Unlike the time of the modification, this one also advances when an older file is moved into place. */
-function changedAtMsOf(path: string): number | undefined {
-  return statSync(path, { throwIfNoEntry: false })?.ctimeMs;
 }

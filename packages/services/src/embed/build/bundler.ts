@@ -8,14 +8,14 @@ export type Bundle = Esbuild.BuildResult<{ write: false; metafile: true }>;
 
 const shownErrorsMax = 10;
 
-/** @throws CodedError ERR_MODULE_INVALID */
-export async function bundle(options: Esbuild.BuildOptions): Promise<Bundle> {
+/** @param lineOf words one error @throws CodedError ERR_MODULE_INVALID */
+export async function bundle(options: Esbuild.BuildOptions, lineOf = describeWithCure): Promise<Bundle> {
   const esbuild = loadBundler('esbuild');
   try {
     return await esbuild.build({ ...options, write: false, metafile: true, logLevel: 'silent' });
   } catch (cause) {
     const { errors = [] } = cause as Partial<Esbuild.BuildFailure>;
-    const lines = errors.slice(0, shownErrorsMax).map((error) => `${describe(error)}. ${cureOf(error)}`);
+    const lines = errors.slice(0, shownErrorsMax).map(lineOf);
     if (errors.length > shownErrorsMax) lines.push(`and ${errors.length - shownErrorsMax} more errors`);
     const line = lines.join('\n') || `esbuild has failed: ${messageOf(cause)}`;
     throw new CodedError('ERR_MODULE_INVALID', line, { file: errors[0]?.location?.file });
@@ -39,6 +39,10 @@ function loadBundler(name: string): typeof Esbuild {
 export function describe({ text, location }: Esbuild.Message): string {
   const place = location === null ? '' : `${location.file}:${location.line}:${location.column + 1}: `;
   return `${place}${text}`;
+}
+
+function describeWithCure(error: Esbuild.Message): string {
+  return `${describe(error)}. ${cureOf(error)}`;
 }
 
 function cureOf({ text, location }: Esbuild.Message): string {

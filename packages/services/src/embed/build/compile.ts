@@ -4,7 +4,9 @@ import { existsSync } from 'node:fs';
 import { posix, relative, resolve, sep } from 'node:path';
 import type { BuildOptions, Metafile, Plugin } from 'esbuild';
 import { type Bundle, bundle, describe, packageNameOf } from './bundler.ts';
+import { requireLinked } from './link-check.ts';
 import { outputName } from './output-folder.ts';
+import { changedAtMsOf } from './source-folder.ts';
 
 interface Compilation {
   /** The text of each by its path in the output. */
@@ -59,10 +61,12 @@ export async function compile({ modules, external, tsconfig, isDevelopment }: Or
   // Only a bundle without kept modules checks the imports between them, and tells what each one leads to.
   const whole = await bundle(options);
   const { inputs, outputs } = whole.metafile;
-  const developmentId = isDevelopment ? hashOf(whole) : undefined;
+  const sources = Object.keys(inputs).flatMap((path) => (path.includes('node_modules/') ? [] : fileOf(path)));
+  const developmentId = isDevelopment ? hashOf(whole, sources) : undefined;
+  const query = queryOf(developmentId);
   const kept = keptImportsIn(inputs, modules);
   const { outputFiles } =
-    kept.size === 0 ? whole : await bundle({ ...options, plugins: [keeping(kept, queryOf(developmentId))] });
+    kept.size === 0 ? whole : await bundle({ ...options, plugins: [keeping(kept, query)] });
 
   const files = new Map<string, string>();
   for (const { path, text } of outputFiles) {
@@ -70,12 +74,14 @@ export async function compile({ modules, external, tsconfig, isDevelopment }: Or
     const toOutput = posix.relative(`/${posix.dirname(name)}`, '/') || '.';
     if (/\.js(\.map)?$/.test(name)) files.set(name, text.replaceAll(outputMark, toOutput));
   }
+  if (kept.size > 0) await requireLinked(files, modules);
+  if (isDevelopment) addQueryToChunks(files, modules, query);
   const imported = Object.values(outputs).flatMap(({ imports }) =>
     imports.filter((one) => one.external).map(({ path }) => packageNameOf(path)),
   );
   return {
     files,
-    inputs: Object.keys(inputs).flatMap((path) => (path.includes('node_modules/') ? [] : fileOf(path))),
+    inputs: sources,
     externals: [...new Set(external.map(packageNameOf))].filter((name) => imported.includes(name)),
     warnings: whole.warnings.map(describe),
     developmentId,
@@ -90,6 +96,14 @@ function fileOf(input: string): string {
 /** Node never imports a URL twice, so each development build has its own URLs. */
 export function queryOf(developmentId: string | undefined): string {
   return developmentId === undefined ? '' : `?build=${developmentId}`;
+}
+
+/** Node would otherwise remember that code which several modules share has failed to load. */
+function addQueryToChunks(files: Map<string, string>, modules: Order['modules'], query: string): void {
+  const withQuery = (path: string, name: string): string =>
+    files.has(`${name}.js`) && !modules.has(name) ? path + query : path;
+  for (const [name, text] of files)
+    if (name.endsWith('.js')) files.set(name, text.replace(/\.\/([^/"\n]+)\.js(?=")/g, withQuery));
 }
 
 /** The name of the module that an import leads to, by the text of the import and by the path of its file. */
@@ -130,8 +144,9 @@ export function urlPathOf(name: string): string {
   return name.replace(/[%#?]/g, encodeURIComponent);
 }
 
-function hashOf({ outputFiles }: Bundle): string {
-  const hash = createHash('sha256');
+/** It includes the times of the sources, so that saving a module that has failed to load makes Node load it again. */
+function hashOf({ outputFiles }: Bundle, sources: readonly string[]): string {
+  const hash = createHash('sha256').update(sources.map(changedAtMsOf).join());
   for (const { path, contents } of outputFiles) hash.update(path).update(contents);
   return hash.digest('hex').slice(0, 12);
 }

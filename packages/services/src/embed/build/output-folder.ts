@@ -20,7 +20,7 @@ export interface Manifest {
   /** The folder of the sources, relative to the working directory of the build. */
   readonly folder: string;
   readonly modules: readonly string[];
-  /** Only a development build has one. It is the hash of the code, and the query of each module's URL. */
+  /** Only a development build has one. It changes with each save of a source, and is the query of each module's URL. */
   readonly developmentId?: string | undefined;
 }
 

@@ -25,6 +25,11 @@ export function modulesIn(folder: string): Map<string, string> {
   return new Map(Array.from(pathsByName, ([name, path]) => [name, realpathSync(join(folder, path))]));
 }
 
+/** Unlike the time of the modification, this one also advances when an older file is moved into place. */
+export function changedAtMsOf(path: string): number | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.ctimeMs;
+}
+
 function sourcesIn(folder: string, prefix = ''): string[] {
   return namesIn(join(folder, prefix)).flatMap((name) => {
     const path = prefix + name;
