@@ -80,9 +80,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: ['.ci/run nightly', 'npm run verify', 'npm run test:install', 'npm run test:network', 'npm run soak']
+        command: ['.ci/run nightly', 'npm run verify', 'npm run test:network', 'npm run soak']
         include:
           - { command: 'npm run test:etcd -- packages/bench', packages: etcd-server }
+          - { command: 'npm run test:install', packages: postgresql }
           - { command: 'npm run test:redis', packages: redis-server }
           - { command: 'npm run test:nats', packages: nats-server }
           - { command: 'npm run test:deploy', packages: prometheus }
@@ -111,4 +112,9 @@ jobs:
         if: matrix.command == 'npm run test:deploy'
         run: dirname "$(docker info --format '{{range .ClientInfo.Plugins}}{{if eq .Name "compose"}}{{.Path}}{{end}}{{end}}')" >> "$GITHUB_PATH"
       - run: npm ci --ignore-scripts
+      - name: Install Chromium, which Ubuntu has only as a snap
+        if: matrix.command == 'npm run test:install'
+        run: |
+          npx --no -- playwright-core install --with-deps --no-shell chromium
+          echo "QUORATE_CHROMIUM=$(node -p 'require("playwright-core").chromium.executablePath()')" >> "$GITHUB_ENV"
       - run: ${{ matrix.command }}
