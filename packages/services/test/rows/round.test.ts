@@ -49,7 +49,7 @@ async function commitOf({ isWoken = false, committedAtMs = 1_000 }): Promise<Row
     time,
     kind: 1,
     code: (Reflect.get(order, rowSupportKey) as RowSupport).code,
-    claims: () => true,
+    newClaims: () => () => ({ isClaimed: true }),
     onPrepared: () => {
       ms = committedAtMs;
     },

@@ -128,6 +128,13 @@ describe.concurrent.each([
       const isResting = 'due < extract(epoch FROM clock_timestamp()) * 1000 - 3000';
       await until(server, `${marked('lanes', isResting)} > 50 AND ${marked('wakes', isResting)} > 50`);
     }
+    await at('crier').broadcast('linger', 40, file, 'latecomer');
+    // The commit of their messages has marked these lanes, and nothing has written them since.
+    const isUntouched = `actor_lanes.xmin = (SELECT xmin FROM ${schema}.actor_messages ORDER BY number DESC LIMIT 1)`;
+    if (isCurrent)
+      expect(await server.sql(`SELECT ${count('lanes', `claimer LIKE 'shed%' AND ${isUntouched}`)}`)).toBe(
+        '40',
+      );
     await at('bystander', outsider).post('account', 'friend', 'hear');
     await heard('friend', 1);
     expect(Number(await server.sql(`SELECT ${count('messages')}`))).toBeGreaterThan(0);

@@ -35,27 +35,46 @@ test('actors that wait for a thread are loaded only as threads become free, and 
     { id: 'render0', isWoken: false, mail: { number: 3, retryMs: 9 } },
     { id: 'print0', isWoken: false, mail },
   ]);
+  // Otherwise each poll during a round would claim more.
+  expect(queue.roomOf('method render')).toBe(0);
+  queue.endRound();
   expect(queue.roomOf('method render')).toBe(1);
   const shed = () => Array.from(queue.takeShed(), ([handler, needs]) => [handler, needs.length]);
-  expect([shed(), shed()]).toEqual([[['method render', 1_024]], [['method render', 912]]]);
+  expect([shed(), shed()]).toEqual([[['method render', 1_024]], [['method render', 944]]]);
 });
 
 test('newcomers line up behind shed actors, which could otherwise starve', () => {
   const queue = new WakeQueue();
-  awaitThreads(queue, 'render', 65);
+  awaitThreads(queue, 'render', 33);
   queue.takeShed();
   const arrive = (id: string): boolean => {
     queue.add({ id, mail });
     queue.take(16, slowWith(1));
     queue.add({ id, mail });
     queue.awaitThread({ kind: 'method', name: 'render', id, message: 0 });
+    queue.endRound();
     return queue.has(id);
   };
-  queue.noteRecalled('render64');
-  expect([arrive('render64'), arrive('early')]).toEqual([true, false]);
+  expect(arrive('early')).toBe(false);
   queue.takeShed();
   queue.noteDrained('method render');
   expect(arrive('late')).toBe(true);
+});
+
+test('recalled actors take their places at once, and are loaded only as threads become free', () => {
+  const queue = new WakeQueue();
+  const run = { kind: 'method', name: 'render', id: 'first', message: 0 } as const;
+  expect([queue.sheds(run, 31), queue.sheds(run, 32), queue.sheds(run)]).toEqual([false, true, true]);
+  for (const id of ['one', 'other']) {
+    queue.noteRecalled('method render', id, false);
+    queue.add({ id, mail });
+  }
+  expect([queue.roomOf('method render'), queue.take(16, slowWith(0))]).toEqual([30, []]);
+  expect(queue.take(16, slowWith(1))).toEqual([{ id: 'one', isWoken: false, mail }]);
+  queue.add({ id: 'one', mail });
+  queue.noteUnreached('one');
+  queue.endRound();
+  expect([queue.roomOf('method render'), queue.take(16, slowWith(0))]).toEqual([30, []]);
 });
 
 test('a message that waits for a thread holds up no timer of its actor', () => {

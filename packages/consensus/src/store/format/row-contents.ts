@@ -82,6 +82,8 @@ export interface RowContents {
     readonly id: Bytes;
     readonly trace?: string | null | undefined;
     readonly isClaimed?: boolean;
+    /** See `ShedPoll`. A new lane gets the mark if all its messages have it. The routines of revision 1 ignore it. */
+    readonly mark?: string;
   })[];
   readonly jobs: {
     readonly id: Bytes;

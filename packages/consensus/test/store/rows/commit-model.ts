@@ -228,8 +228,10 @@ export class CommitModel {
         retry: null,
         error: null,
       });
+      const marks = new Set(sent.filter(having({ lane })).map(({ mark }) => mark));
+      const claimer = marks.size === 1 ? ([...marks][0] ?? null) : null;
       if (!lanes.some(having({ kind, lane })))
-        lanes.push({ kind, lane, id: toId, due: isClaimed ? nowMs + claimMs : nowMs, claimer: null });
+        lanes.push({ kind, lane, id: toId, due: isClaimed ? nowMs + claimMs : nowMs, claimer });
     }
   }
 

@@ -94,6 +94,7 @@ export function drawCommit(model: CommitModel, random: Random, nowMs: number): C
       body: bytes(),
       trace: maybe('mail'),
       isClaimed: claimed.includes(to),
+      ...(random.chance(0.5) && { mark: pick(['shed one', 'shed other']) }),
     });
   }
 

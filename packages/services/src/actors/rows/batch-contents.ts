@@ -1,5 +1,6 @@
 /** Adds to a commit what a change does to collections, messages and jobs. `storeChange` does the same for the log. */
 import type { RowContents } from '@quorate/consensus/internal';
+import type { Message } from '../message.ts';
 import type { Change, CollectionChanges, Traffic } from '../replicated/effects.ts';
 import { retryTimeOf } from '../replicated/inbox.ts';
 import { messageFrom } from '../replicated/message-queue.ts';
@@ -7,8 +8,9 @@ import { type Bytes, bytesFrom, textKey } from '../replicated/pages/bytes.ts';
 import { packJob, packReplyTo, postOf } from './row-format.ts';
 import type { View } from './view.ts';
 
-/** Whether this instance is going to run the messages to a definition. */
-export type Claims = (to: string) => boolean;
+export type Claim = Pick<RowContents['sent'][number], 'isClaimed' | 'mark'>;
+/** Decides for the messages of one commit, in their order, whether this instance is going to run them at once. */
+export type Claims = (message: Message) => Claim;
 
 export function addContents(rows: RowContents, change: Change, view: View, claims: Claims): void {
   const { 2: patch, 5: traffic, 6: writes } = change;
@@ -40,8 +42,10 @@ function addTraffic(
 ): void {
   for (const [job, replyTo, trace] of jobs)
     rows.jobs.push({ id, body: packJob(job), reply: replyTo && packReplyTo(replyTo), trace });
-  for (const row of sent)
-    rows.sent.push({ id, ...postOf(messageFrom(mail.name, row)), trace: row[9], isClaimed: claims(row[1]) });
+  for (const row of sent) {
+    const message = messageFrom(mail.name, row);
+    rows.sent.push({ id, ...postOf(message), trace: row[9], ...claims(message) });
+  }
   for (const number of handled) rows.taken.push({ id, number });
   for (const [number, error] of failed) {
     const retry = retryTimeOf(messages.get(number)?.attempts ?? 0, rows.nowMs);

@@ -25,6 +25,8 @@ export class Batch {
   readonly withMail = new Map<string, MailCursor>();
   /** How many messages of each actor were handled, or have failed. */
   readonly reached = new Map<string, number>();
+  /** The actors for which no handler has run. */
+  readonly unreached: string[] = [];
   readonly #view: View;
   readonly #stamp: BatchOptions['stamp'];
   readonly #written: [LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]][] = [];
@@ -76,6 +78,7 @@ export class Batch {
         change !== undefined ||
         view.left.has(id) ||
         (isWake && mail === undefined && dueTimeOf(actor) > view.wall.nowMs);
+      if (!isDone && !held.has(id) && !entries?.discarded) this.unreached.push(id);
       const hasPlace = turn === 'own' || entries?.hasFetched;
       if (hasPlace && isDone && !held.has(id) && !entries?.discarded && !loaded.keepsTurn)
         this.rows.passed.push(textKey(id));

@@ -2,11 +2,13 @@
 import { createHash } from 'node:crypto';
 import type { MailCursor, RowClaims, RowHost, RowPoll, RowPollResult } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
+import type { Message } from '../message.ts';
 import { textKey, textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
+import type { Claim } from './batch-contents.ts';
 import type { JobOutbox } from './job-outbox.ts';
 import { Steps } from './steps.ts';
-import { threadlessMax, type WakeQueue } from './wake-queue.ts';
+import type { WakeQueue } from './wake-queue.ts';
 
 export interface Polled {
   readonly name: string;
@@ -15,6 +17,8 @@ export interface Polled {
   /** Whether its code has lately been too old for an actor. */
   readonly yields: boolean;
   readonly outbox: Pick<JobOutbox, 'isAwaited' | 'newJobsFrom' | 'notePoll'>;
+  /** @param ahead counts the messages of the same commit to each slow handler */
+  claimOf(message: Message, ahead: Map<string, number>): Claim;
   wake(ids: readonly string[]): void;
   deliver(id: string, found?: MailCursor): void;
   noteFailure(line: string): void;
@@ -89,7 +93,7 @@ export class Poller {
     try {
       const polls = polled.map((one) => this.#requestOf(...one, isAgreed));
       for (const [at, result] of (await rows.poll(startMs, polls)).entries())
-        this.#note(...(polled[at] as [Polled, Cursors]), polls[at] as RowPoll, result);
+        this.#note(...(polled[at] as [Polled, Cursors]), result);
     } catch (error) {
       for (const [one] of polled) one.noteFailure(messageOf(error));
     }
@@ -133,7 +137,7 @@ export class Poller {
     };
   }
 
-  #note(polled: Polled, cursors: Cursors, poll: RowPoll, result: RowPollResult): void {
+  #note(polled: Polled, cursors: Cursors, result: RowPollResult): void {
     if (!this.#cursors.delete(polled)) return;
     this.#cursors.set(polled, cursors);
     const { wakes, lanes, keys, jobs, hasGarbage } = result;
@@ -147,33 +151,25 @@ export class Poller {
       polled.outbox.notePoll(jobs);
     }
     passOn(polled, cursors, result);
-    this.#noteShed(polled, cursors, poll, result);
+    this.#noteShed(polled, cursors, result);
     // Work for newer code comes back, and must not keep the database busy.
     if (polled.yields) return;
-    if (hasMore(lanes)) this.#steps.within(pollMsMin);
+    if (lanes !== null && lanes.nextMs !== null) this.#steps.within(pollMsMin);
     this.expect(wakes?.nextMs ?? Number.POSITIVE_INFINITY);
   }
 
-  #noteShed(polled: Polled, { shed }: Cursors, poll: RowPoll, result: RowPollResult): void {
+  #noteShed(polled: Polled, { shed }: Cursors, result: RowPollResult): void {
     for (const [at, [handler, cursors]] of [...shed].entries()) {
       const claims = result.shed[at];
-      for (const id of [...(claims?.wakes?.ids ?? []), ...(claims?.lanes?.ids ?? [])])
-        polled.wakes.noteRecalled(textOf(id));
+      for (const id of claims?.wakes?.ids ?? []) polled.wakes.noteRecalled(handler, textOf(id), true);
+      for (const id of claims?.lanes?.ids ?? []) polled.wakes.noteRecalled(handler, textOf(id), false);
       if (claims !== undefined) passOn(polled, cursors, claims);
       if (claims === undefined || (claims.wakes?.nextMs === null && claims.lanes?.nextMs === null)) {
         shed.delete(handler);
         polled.wakes.noteDrained(handler);
-        continue;
       }
-      // A list that has run empty shows that the handler has become quicker than the polls.
-      if (poll.shed[at]?.most === threadlessMax && (hasMore(claims.wakes) || hasMore(claims.lanes)))
-        this.#steps.within(pollMsMin);
     }
   }
-}
-
-function hasMore(claimed: RowClaims['wakes']): boolean {
-  return claimed !== null && claimed.nextMs !== null;
 }
 
 function passOn(polled: Polled, cursors: ClaimCursors, { wakes, lanes }: RowClaims): void {
@@ -187,6 +183,6 @@ function passOn(polled: Polled, cursors: ClaimCursors, { wakes, lanes }: RowClai
 }
 
 /** All instances give a handler the same mark. It is a hash, because PostgreSQL's text cannot hold every name. */
-function markOf(handler: string): string {
+export function markOf(handler: string): string {
   return `shed ${createHash('sha256').update(handler).digest('hex').slice(0, 12)}`;
 }

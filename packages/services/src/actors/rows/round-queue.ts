@@ -21,6 +21,7 @@ export interface RoundQueueParts {
   readonly wakes: WakeQueue;
   /** Called with the view of each round, after its commit. */
   readonly onRound: (view: View) => void;
+  readonly pollSoon: () => void;
   /** Reports a failure that no caller receives. */
   readonly onFailure: (line: string) => void;
 }
@@ -111,6 +112,8 @@ export class RoundQueue {
       // Their claims expire, and a later poll finds them again.
       onFailure(messageOf(error));
     }
+    this.#wakes.endRound();
+    if (wakes.length > 0 && (this.#wakes.hasShedMany || this.#wakes.hasRunDry)) this.#parts.pollSoon();
     const tookMs = host.clock.nowMs() - beganAtMs;
     this.#size = within(
       round.sizeMin,
@@ -166,7 +169,7 @@ export class RoundQueue {
     const [view, covered] = await this.#load(needs);
     for (const need of needs.slice(covered.length)) this.#wakes.add(need);
     for (const { id, mail } of view.ready) if (mail !== undefined) this.#cursors.noteLoaded(id, mail.found);
-    const { stored, lost, withMail, reached } = await this.#run(view, []);
+    const { stored, lost, withMail, reached, unreached } = await this.#run(view, []);
     this.#parts.loader.noteReached(view, reached);
     for (const [id, found] of withMail) this.#wakes.add({ id, mail: this.#cursors.of(id, found) });
     for (const need of covered) {
@@ -174,6 +177,7 @@ export class RoundQueue {
       if (turn === 'other' || lost.has(need.id))
         this.#wakes.add(mail === undefined ? need : { ...need, mail: this.#cursors.of(need.id, mail.found) });
     }
+    for (const id of unreached) if (!view.threadless.has(id)) this.#wakes.noteUnreached(id);
     const { slowTurns } = this.#parts.runner.proposer;
     for (const run of view.threadless.values()) if (slowTurns.isSuspect(run)) this.#wakes.awaitThread(run);
     return (

@@ -26,13 +26,13 @@ export interface RoundParts {
 }
 
 export interface RunnerParts extends RoundParts {
-  readonly claims: Claims;
+  readonly newClaims: () => Claims;
   /** Called when the handlers have returned, or were found to be slow. */
   readonly onPrepared: (view: View) => void;
   readonly onStored: (output: Pick<RowContents, 'sent' | 'jobs'>) => void;
 }
 
-export interface RoundResult extends Pick<Batch, 'withMail' | 'reached'> {
+export interface RoundResult extends Pick<Batch, 'withMail' | 'reached' | 'unreached'> {
   /** One for each call. */
   readonly logged: readonly (LoggedCall | LoggedKeyedCall)[];
   /** Whether each change has counted. */
@@ -59,7 +59,7 @@ export class RoundRunner {
 
   /** One at a time. Without calls it runs the due timers and messages. Afterwards the view shows what has counted. */
   async run(view: View, calls: readonly AnyCall[], turnMs: number): Promise<RoundResult> {
-    const { host, kind, threads, time, claims, onPrepared, onStored } = this.#parts;
+    const { host, kind, threads, time, newClaims, onPrepared, onStored } = this.#parts;
     this.#view = view;
     const prepared = await this.proposer.prepare(calls, {
       clock: host.clock,
@@ -77,8 +77,9 @@ export class RoundRunner {
     const isWake = calls.length === 0;
     // Rounds of several definitions can commit in another order than they were loaded in, so the view's time could fall.
     const agreedMs = time.now().nowMs;
+    const claims = newClaims();
     const batch = new Batch(view, effects, { kind, turnMs, agreedMs, isWake, claims, stamp: host.stamp() });
-    const { rows, withMail, reached } = batch;
+    const { rows, withMail, reached, unreached } = batch;
     const logged = (entry?.commands ?? []) as RoundResult['logged'];
     let stored: boolean[] = [];
     try {
@@ -89,7 +90,7 @@ export class RoundRunner {
       onStored({ sent: rows.sent.filter(counts), jobs: rows.jobs.filter(counts) });
       batch.applyToView(lost);
       stored = effects?.[2].map(([id]) => !lost.has(id)) ?? [];
-      return { logged, stored, lost, withMail, reached };
+      return { logged, stored, lost, withMail, reached, unreached };
     } finally {
       // The database keeps the turns. Like a wake, a round takes no place in the proposer's own queues.
       if (effects !== undefined)

@@ -2,12 +2,15 @@
 import type { MailCursor, RowContents, RowKind } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
-import { type ActorQuery, type ActorView, isCall } from '../message.ts';
+import { type ActorQuery, type ActorView, isCall, type Message } from '../message.ts';
+import { runOf } from '../proposer/turn-exchange.ts';
 import { textOf } from '../replicated/pages/bytes.ts';
+import { handlerOf } from '../thread/ban-list.ts';
 import { Backlogs } from './backlogs.ts';
+import type { Claim } from './batch-contents.ts';
 import { isJobCommand, JobOutbox } from './job-outbox.ts';
 import { Loader } from './loader.ts';
-import type { Polled, Poller } from './poller.ts';
+import { markOf, type Polled, type Poller } from './poller.ts';
 import { ReadQueue } from './reading/read-queue.ts';
 import { RowQueries } from './reading/row-queries.ts';
 import { type RoundParts, RoundRunner } from './round.ts';
@@ -54,7 +57,10 @@ export class RowGroup implements RowKind, Polled {
     const backlogs = new Backlogs(parts);
     const runner = new RoundRunner({
       ...parts,
-      claims: (to) => parts.poller.find(to)?.wakes.hasRoomForMail === true,
+      newClaims: () => {
+        const ahead = new Map<string, number>();
+        return (message) => parts.poller.find(message.to)?.claimOf(message, ahead) ?? {};
+      },
       onPrepared: (view): void => loader.noteMisses(view),
       onStored: (output) => {
         backlogs.noteStored(output);
@@ -88,6 +94,7 @@ export class RowGroup implements RowKind, Polled {
       runner,
       wakes: this.wakes,
       onRound: (view) => this.#noteRound(view),
+      pollSoon: () => parts.poller.expect(0),
       onFailure: (line) => this.noteFailure(line),
     });
     const obstacleOf: typeof proposer.obstacleOf = (...given) => {
@@ -137,6 +144,18 @@ export class RowGroup implements RowKind, Polled {
     }
   }
 
+  /** The surplus of a slow handler gets its mark at once, which saves loading each receiver only to shed it. */
+  claimOf(message: Message, ahead: Map<string, number>): Claim {
+    const run = runOf({ id: message.toId, number: 0, call: undefined, message });
+    if (this.#runner.proposer.slowTurns.isSuspect(run)) {
+      const handler = handlerOf(run);
+      const count = ahead.get(handler) ?? 0;
+      if (this.wakes.sheds(run, count)) return { mark: markOf(handler) };
+      ahead.set(handler, count + 1);
+    }
+    return { isClaimed: this.wakes.hasRoomForMail };
+  }
+
   wake(ids: readonly string[]): void {
     this.#queue.wake(ids);
   }
@@ -162,7 +181,6 @@ export class RowGroup implements RowKind, Polled {
 
   #noteRound({ left, ready, wall }: View): void {
     this.#noteLeft(left.values().next().value);
-    if (this.wakes.hasShedMany) this.#parts.poller.expect(wall.nowMs);
     this.#parts.poller.expect(
       Math.min(...ready.map(({ actor }) => dueTimeOf(actor)).filter((ms) => ms > wall.nowMs)),
     );

@@ -15,6 +15,13 @@ interface Threadless {
   mail: MailCursor | undefined;
 }
 
+interface Shed {
+  /** Any run of the handler. */
+  readonly run: Run;
+  /** The actors that no poll has marked yet. */
+  readonly unmarked: Need[];
+}
+
 /** See `SlowTurns`. */
 export interface SlowHandlers {
   readonly actors: Iterable<string>;
@@ -22,18 +29,17 @@ export interface SlowHandlers {
 }
 
 const roomMax = 1_024;
-/** For each handler. So many keep its threads busy until the next poll brings more. */
-export const threadlessMax = 64;
+/** For each handler. So many keep its threads busy until the next poll, and more would outwait their claims. */
+const threadlessMax = 32;
 
 export class WakeQueue {
   readonly #timers = new Set<string>();
   readonly #mail = new Map<string, MailCursor>();
   readonly #threadless = new Map<string, Threadless>();
-  /** The handlers whose lists have overflowed, with the actors that no poll has marked yet. */
-  readonly #shed = new Map<string, Need[]>();
-  /** While work of a handler is shed, newcomers line up behind it. Only these actors may enter the list. */
-  readonly #recalled = new Set<string>();
-  #takenWithPlace = new Set<string>();
+  /** The handlers whose lists have overflowed. Newcomers line up behind their shed work, which could otherwise starve. */
+  readonly #shed = new Map<string, Shed>();
+  /** The actors that the current round has taken from a list. They keep their places until it ends. */
+  readonly #taken = new Map<string, Threadless>();
 
   get isEmpty(): boolean {
     return this.#timers.size + this.#mail.size + this.#threadless.size === 0;
@@ -49,14 +55,20 @@ export class WakeQueue {
 
   /** If so, a poll should mark them before their claims expire. */
   get hasShedMany(): boolean {
-    return [...this.#shed.values()].some((needs) => needs.length >= threadlessMax);
+    return [...this.#shed.values()].some(({ unmarked }) => unmarked.length >= threadlessMax);
+  }
+
+  /** Whether a handler with shed work has become quicker than the polls. */
+  get hasRunDry(): boolean {
+    return [...this.#shed.keys()].some((handler) => this.roomOf(handler) === threadlessMax);
   }
 
   /** How many further actors may wait for the threads of this handler. */
   roomOf(handler: string): number {
     let room = threadlessMax;
-    for (const one of this.#threadless.values()) if (one.handler === handler) room--;
-    return room;
+    for (const list of [this.#threadless, this.#taken])
+      for (const one of list.values()) if (one.handler === handler) room--;
+    return Math.max(0, room);
   }
 
   has(id: string): boolean {
@@ -87,14 +99,30 @@ export class WakeQueue {
       counts.set(handler, taken + 1);
       released.add(id);
     }
-    for (const id of released) this.#release(id);
+    for (const id of released) {
+      const threadless = this.#threadless.get(id);
+      if (threadless !== undefined) this.#taken.set(id, threadless);
+      this.#release(id);
+    }
     const ids = new Set(released);
     const sorts = [firstOf(this.#timers, count), firstOf(this.#mail.keys(), count)];
     // They alternate, because a load may cover only the first needs.
     for (let at = 0; sorts.some((sort) => at < sort.length); at++)
       for (const { [at]: id } of sorts) if (id !== undefined && ids.size < count) ids.add(id);
-    this.#takenWithPlace = new Set([...ids].filter((id) => this.#recalled.delete(id) || released.has(id)));
     return Array.from(ids, (id) => ({ id, isWoken: this.#timers.delete(id), mail: this.#takeMail(id) }));
+  }
+
+  /**
+   * The round had no time left for this actor, which returns to its list if it came from one. A handler that is barely slow
+   * often passes for quick, and its backlog would otherwise gather in the queue, where every round loads it.
+   */
+  noteUnreached(id: string): void {
+    const taken = this.#taken.get(id);
+    if (taken !== undefined) this.awaitThread(taken.run);
+  }
+
+  endRound(): void {
+    this.#taken.clear();
   }
 
   /** Moves the work of an actor that this run holds up to the list of its handler, or sheds it. */
@@ -106,27 +134,39 @@ export class WakeQueue {
     const isWoken = (run.kind === 'timer' || before?.isWoken === true) && this.#timers.delete(id);
     const mail = this.#takeMail(id);
     if (!isWoken && mail === undefined) return;
+    if (before !== undefined || this.#taken.has(id) || !this.sheds(run))
+      this.#threadless.set(id, { handler: handlerOf(run), run, isWoken, mail });
+    else this.#shed.get(handlerOf(run))?.unmarked.push({ id, isWoken, mail });
+  }
+
+  /**
+   * Whether a newcomer to this slow handler has to rest in the tables. If so, the polls look for the handler's mark from now on.
+   * @param ahead how many others are on their way to its list
+   */
+  sheds(run: Run, ahead = 0): boolean {
     const handler = handlerOf(run);
-    const shed = this.#shed.get(handler);
-    const mayEnter = shed === undefined || before !== undefined || this.#takenWithPlace.has(id);
-    if (mayEnter && this.roomOf(handler) > 0) this.#threadless.set(id, { handler, run, isWoken, mail });
-    else if (shed === undefined) this.#shed.set(handler, [{ id, isWoken, mail }]);
-    else shed.push({ id, isWoken, mail });
+    if (!this.#shed.has(handler) && this.roomOf(handler) <= ahead)
+      this.#shed.set(handler, { run, unmarked: [] });
+    return this.#shed.has(handler);
   }
 
   /** The first of the shed actors of each handler. Their claims expire, so none is lost if the caller fails to mark them. */
   takeShed(): Map<string, Need[]> {
-    return new Map(Array.from(this.#shed, ([handler, needs]) => [handler, needs.splice(0, roomMax)]));
+    return new Map(
+      Array.from(this.#shed, ([handler, { unmarked }]) => [handler, unmarked.splice(0, roomMax)]),
+    );
   }
 
-  /** A poll has claimed shed work of this actor, which is about to be added. */
-  noteRecalled(id: string): void {
-    this.#recalled.add(id);
+  /** A poll has claimed shed work, which is about to be added. Its mark names the handler, so it enters the list without a load. */
+  noteRecalled(handler: string, id: string, isWoken: boolean): void {
+    const shed = this.#shed.get(handler);
+    if (shed !== undefined && !this.has(id))
+      this.#threadless.set(id, { handler, run: { ...shed.run, id }, isWoken, mail: undefined });
   }
 
   /** A poll has found no further marked work of this handler. */
   noteDrained(handler: string): void {
-    if (this.#shed.get(handler)?.length === 0) this.#shed.delete(handler);
+    if (this.#shed.get(handler)?.unmarked.length === 0) this.#shed.delete(handler);
   }
 
   #release(id: string): void {

@@ -4,7 +4,7 @@ import { bytesAt, claimMs, hint, indexStart, isLate, laneWaitMsMax, s } from './
 const taken = `jsonb_to_recordset(taken) x (number bigint, retry bigint, error jsonb),
       LATERAL (SELECT ctid FROM ${s}.actor_messages o WHERE o.kind = k AND o.number = x.number LIMIT 1) place`;
 const sent = `jsonb_to_recordset(sent) x ("to" text, "toId" bytea, lane uuid, body jsonb, sender bytea, trace text,
-      "isClaimed" boolean, attempts int, retry bigint, error jsonb)`;
+      "isClaimed" boolean, mark text, attempts int, retry bigint, error jsonb)`;
 const mailBytesMax = 2 ** 20;
 
 /** The first lanes of the actor `receiver` of the kind `own_kind`. The condition has to bound their `retry`. */
@@ -95,14 +95,16 @@ BEGIN
     added AS (INSERT INTO ${s}.actor_messages AS m (made, kind, lane, body, sender, trace, attempts, retry, error)
       SELECT t, x.kind, x.lane, ${bytesAt('x.body')}, x.sender, x.trace, coalesce(x.attempts, 0), x.retry, ${bytesAt('x.error')}
       FROM given x RETURNING m.kind, m.lane, m.number, octet_length(m.body) AS size),
-    parts (kind, lane, count, size, number, id, retry, due) AS (
-      SELECT kind, lane, 0, 0, NULL::bigint, "toId", retry, t + CASE WHEN "isClaimed" THEN ${claimMs} ELSE 0 END FROM given
-      UNION ALL SELECT kind, lane, 1, size, number, NULL, NULL, NULL FROM added
-      UNION ALL SELECT k, lane, -1, -size, NULL, NULL, NULL, NULL FROM handled
-      UNION ALL SELECT k, lane, 0, 0, NULL, NULL, NULL, NULL FROM failed),
+    parts (kind, lane, count, size, number, id, retry, due, mark) AS (
+      SELECT kind, lane, 0, 0, NULL::bigint, "toId", retry, t + CASE WHEN "isClaimed" THEN ${claimMs} ELSE 0 END,
+        coalesce(mark, '') FROM given
+      UNION ALL SELECT kind, lane, 1, size, number, NULL, NULL, NULL, NULL FROM added
+      UNION ALL SELECT k, lane, -1, -size, NULL, NULL, NULL, NULL, NULL FROM handled
+      UNION ALL SELECT k, lane, 0, 0, NULL, NULL, NULL, NULL, NULL FROM failed),
     summed AS (INSERT INTO ${s}.actor_lanes AS l
       SELECT coalesce(min(number), 0), coalesce(max(number), 0), coalesce(max(retry), 0), sum(size), sum(count), kind, lane,
-        coalesce(max(retry), min(due)), (array_agg(id) FILTER (WHERE id IS NOT NULL))[1]
+        coalesce(max(retry), min(due)), (array_agg(id) FILTER (WHERE id IS NOT NULL))[1],
+        CASE WHEN min(mark) = max(mark) THEN nullif(min(mark), '') END
       FROM parts GROUP BY kind, lane ORDER BY kind, lane
       ON CONFLICT (kind, lane) DO UPDATE SET count = l.count + excluded.count, bytes = l.bytes + excluded.bytes,
         last = CASE WHEN excluded.first BETWEEN 1 AND l.last THEN ${s}.actor_reject_number_1() ELSE greatest(l.last, excluded.last) END)
