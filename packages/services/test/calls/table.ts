@@ -879,5 +879,10 @@ export const withoutRow: Record<string, readonly string[]> = {
   'Keyv is the caller and fixes the signature. Each method is one call of `Kv` that has a row.': [
     'KeyvStore',
   ],
+  'It passes its options to methods of `DurableActors` and `Jobs` that have rows.': [
+    'Workflows',
+    'WorkflowRun',
+  ],
+  'It takes no options, and its result comes from the history of a run.': ['Flow'],
   'It only reads, within an attempt of a task, whose own signal and restart govern it.': ['TaskContext'],
 };
