@@ -108,7 +108,7 @@ function isSame(one: Settings, other: Settings): boolean {
   return one === other || textOf(one) === textOf(other);
 }
 
-/** It leaves out the objects that each evaluation creates anew. */
+/** It leaves out the objects that each evaluation creates again. */
 function textOf(settings: Settings): string {
   const keys = moduleKinds.map((kind) =>
     Object.entries(settings[kind]).map(([key, value]) => [key, value instanceof URL && value.href]),

@@ -180,7 +180,7 @@ const forWorkersAndRuns = {
     return appendProgress(run, { kind: 'asked', key, print, to });
   },
 
-  /** @param keepMs null to keep the run for good */
+  /** @param keepMs null to keep the run forever */
   finish(run: Run, lease: Lease, end: End, value: Payload, keepMs: number | null): Appended {
     if (!holds(run, lease)) return null;
     const isSmall = bytesOf(value ?? null) <= smallResultBytesMax;

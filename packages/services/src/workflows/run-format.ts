@@ -9,8 +9,8 @@ import { fromStored, type StoredValue, toStored, valueBytesMax } from '../format
 
 export const workflowFormat = 1;
 
-/** A run has so many steps under way, and asks for so many sleeps and calls at a time. A halt drops the others. */
-export const underWayMax = 100;
+/** A run has so many steps in flight, and asks for so many sleeps and calls at a time. A halt drops the others. */
+export const inFlightMax = 100;
 
 /** The rest of a value's MiB is for the entry or message around it. */
 const payloadBytesMax = valueBytesMax - 2 ** 16;

@@ -1,6 +1,6 @@
-/** What the code of a run has asked for and not got yet, and how much of that may be under way. It depends only on the history. */
+/** What the code of a run has asked for and not got yet, and how much of that may be in flight. It depends only on the history. */
 import type { Step } from './definition.ts';
-import { type Outcome, type Payload, type Request, underWayMax } from './run-format.ts';
+import { inFlightMax, type Outcome, type Payload, type Request } from './run-format.ts';
 
 export interface StepAttempt {
   readonly kind: 'step';
@@ -107,7 +107,7 @@ export class Wishes {
 
   #admit({ admitted, queued }: Lane): void {
     for (const wish of queued) {
-      if (admitted.size >= underWayMax) return;
+      if (admitted.size >= inFlightMax) return;
       queued.delete(wish);
       admitted.add(wish);
       this.#fresh.add(wish);

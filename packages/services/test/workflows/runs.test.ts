@@ -112,7 +112,7 @@ test('a failure undoes every step that has begun and every registered undo, the 
     expect(await troubles(shop)).toEqual({ stuck: 0, undoFailed: 0 });
   }));
 
-test('a cancellation lets the hundred steps under way end, drops the others, and throws nothing into the code', () =>
+test('a cancellation lets the hundred steps in flight end, drops the others, and throws nothing into the code', () =>
   simulateShop(async ({ cluster, open }) => {
     const [begun, undone] = [new Set<number>(), new Set<number>()];
     let hasLeft = false;
