@@ -59,6 +59,8 @@ export async function loadCode(
       !settings.reload && isWorkflowDefinition(given) ? given : await defaultExportOf(url, signal);
     if (!isWorkflowDefinition(definition))
       throw moduleInvalid(url.href, 'has no default export created by defineWorkflow()');
+    const { codeOf } = await import('../workflows/workflow-code.ts');
+    codeOf(key, definition);
     stateMachines.set(key, workflowActorUrl);
     workflows.set(key, definition);
   }

@@ -1,16 +1,10 @@
-/** The API for writing workflows. */
-import { timeoutMsOf } from '@quorate/consensus/internal';
+/** The API for writing workflows. Every app loads it, so the code that reads a definition is in `workflow-code.ts`. */
 import type { DurableActorDefinition } from '../actors/handlers.ts';
-import { checkFunction, checkName, checkWhole, invalid } from '../format/limits.ts';
-import { durationMsMax, termsOf } from '../jobs/queue/queue-options.ts';
 
 /** It is registered, because a bundle of the app's modules may hold another copy of this package. */
-const codeKey = Symbol.for('quorate.workflow');
+export const optionsKey = Symbol.for('quorate.workflow');
 
 declare const typesKey: unique symbol;
-
-/** The limit for the names of steps, notices and methods, which are part of the keys in a history. */
-export const labelBytesMax = 256;
 
 /** The first argument of a step, and of its `undo`. */
 export interface StepContext {
@@ -23,9 +17,9 @@ export interface StepContext {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: a step declares the arguments that it expects
-type StepFunction = (context: StepContext, ...args: any[]) => unknown;
+export type StepFunction = (context: StepContext, ...args: any[]) => unknown;
 
-interface StepOptions {
+export interface StepOptions {
   readonly run: StepFunction;
   /**
    * Runs with the step's `key` and arguments if the run fails or is cancelled after any attempt has begun. It therefore has
@@ -91,26 +85,9 @@ export interface WorkflowDefinition<Input = unknown, Result = unknown> {
   readonly [typesKey]: { run(input: Input): Result };
 }
 
-export interface Step {
-  readonly run: StepFunction;
-  readonly undo: StepFunction | undefined;
-  readonly retries: number;
-  readonly delayMs: number;
-  readonly delayMsMax: number;
-  readonly attemptTimeoutMs: number | undefined;
-}
-
-export interface WorkflowCode {
-  readonly version: number;
-  readonly keepMs: number;
-  readonly steps: ReadonlyMap<string, Step>;
-  readonly run: (flow: Flow, input: unknown) => unknown;
-}
-
 /**
  * Defines a process of several steps as one async function, which continues after a crash, a failover or a deploy.
- *
- * @throws `ERR_OPTION_INVALID`
+ * `Workflows.open` and `embed` check the options.
  *
  * @example
  * ```ts
@@ -141,51 +118,9 @@ export function defineWorkflow<
   /** It may await only what `flow` gives it, alone or through `Promise.all`, `Promise.race` and their relatives. */
   run(flow: Flow<Steps>, input: Input): Result | Promise<Result>;
 }): WorkflowDefinition<Input, Result> {
-  timeoutMsOf(options as object, ['version', 'keepMs', 'steps', 'run']);
-  const { version = 1, keepMs = 7 * 86_400_000, steps = {}, run } = options;
-  checkFunction('run', run);
-  checkWhole('version', version, 1);
-  if (keepMs !== Number.POSITIVE_INFINITY) checkWhole('keepMs', keepMs, 1_000, durationMsMax);
-  if (typeof steps !== 'object' || steps === null || Array.isArray(steps))
-    throw invalid('steps', steps, 'an object that has the steps by name');
-  const code: WorkflowCode = {
-    version,
-    keepMs,
-    steps: new Map(Object.entries(steps).map(([name, step]) => [name, stepOf(name, step)])),
-    run: run as WorkflowCode['run'],
-  };
-  return { [codeKey]: code } as object as WorkflowDefinition<Input, Result>;
+  return { [optionsKey]: options } as object as WorkflowDefinition<Input, Result>;
 }
 
 export function isWorkflowDefinition(given: unknown): given is WorkflowDefinition {
-  return codeKey in Object(given);
-}
-
-/** @throws CodedError ERR_OPTION_INVALID */
-export function codeOf(definition: unknown): WorkflowCode {
-  if (!isWorkflowDefinition(definition))
-    throw invalid('definition', definition, 'the result of defineWorkflow()');
-  return Reflect.get(definition, codeKey);
-}
-
-function stepOf(name: string, given: unknown): Step {
-  const what = `steps.${name}`;
-  checkName('steps', name, 1, labelBytesMax);
-  if (name === 'then') throw invalid('steps', name, 'any other name, because `await` would call this step');
-  const options = (typeof given === 'function' ? { run: given } : given) as StepOptions;
-  const names = ['run', 'undo', 'retries', 'backoff', 'attemptTimeoutMs'];
-  if (
-    typeof options !== 'object' ||
-    options === null ||
-    Object.keys(options).some((key) => !names.includes(key))
-  )
-    throw invalid(what, given, `a function, or an object with ${names.join(', ')}`);
-  const { run, undo, retries = 20, backoff = {}, attemptTimeoutMs } = options;
-  checkFunction(`${what}.run`, run);
-  if (undo !== undefined) checkFunction(`${what}.undo`, undo);
-  // The three options mean what they do for jobs, which have the same limits.
-  termsOf('', { retries, backoff, ...(attemptTimeoutMs !== undefined && { attemptTimeoutMs }) });
-  const delayMs = backoff.delayMs ?? Math.min(1_000, backoff.delayMsMax ?? 1_000);
-  const delayMsMax = backoff.delayMsMax ?? Math.max(600_000, delayMs);
-  return { run, undo, retries, delayMs, delayMsMax, attemptTimeoutMs };
+  return optionsKey in Object(given);
 }

@@ -1,10 +1,10 @@
 /** Feeds the entries of a history to a `Program`, and finds out whether its code fits them. It does no I/O. */
 import { bytesOf } from '../format/value.ts';
-import type { WorkflowCode } from './definition.ts';
 import { Program, type ProgramHost, undoErrorsMax } from './program.ts';
 import { guarded } from './rejections.ts';
 import { type Entry, type RunState, sleepAfter } from './run-format.ts';
 import { type Wish, Wishes } from './wishes.ts';
+import type { WorkflowCode } from './workflow-code.ts';
 
 export type RunTerms = Pick<RunState, 'runId' | 'version' | 'isForced' | 'cancelled'>;
 

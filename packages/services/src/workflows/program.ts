@@ -5,7 +5,7 @@
 import { checkName as checkGroupName } from '@quorate/core';
 import { isProbed } from '../actors/handlers.ts';
 import { checkName, invalid } from '../format/limits.ts';
-import { type Flow, labelBytesMax, type Step, type WorkflowCode } from './definition.ts';
+import type { Flow } from './definition.ts';
 import {
   type Address,
   type End,
@@ -22,6 +22,7 @@ import {
   toPayload,
 } from './run-format.ts';
 import type { StepAttempt, Wish, Wishes } from './wishes.ts';
+import { labelBytesMax, type Step, type WorkflowCode } from './workflow-code.ts';
 
 export interface ProgramHost {
   readonly id: string;

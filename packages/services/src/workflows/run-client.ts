@@ -12,7 +12,6 @@ import { drainMsOf, Jobs, queueClientOf } from '../jobs/jobs.ts';
 import { defineTask } from '../jobs/task.ts';
 import { activeTrace } from '../tracing.ts';
 import runActor, { type Verdict } from './actor.ts';
-import { labelBytesMax, type WorkflowCode } from './definition.ts';
 import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
 import {
   type End,
@@ -26,6 +25,7 @@ import {
 import { eventOf, readInfo } from './run-info.ts';
 import type { RunActors } from './run-reader.ts';
 import { RunWorker } from './run-worker.ts';
+import { codeOf, labelBytesMax } from './workflow-code.ts';
 
 const defaultDrainMs = 10_000;
 
@@ -41,9 +41,10 @@ export class RunClient {
   static async open(
     cluster: ActorSource,
     name: string,
-    code: WorkflowCode,
+    definition: unknown,
     { work = true, concurrency = 100, ttlMs, ...limits }: WorkflowsOptions,
   ): Promise<RunClient> {
+    const code = codeOf(name, definition);
     checkFlag('work', work);
     const { warn, nonce, moduleOf } = environmentOf(cluster);
     const module = moduleOf?.(name);

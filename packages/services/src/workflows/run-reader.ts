@@ -3,9 +3,9 @@ import type { Clock } from '@quorate/core';
 import type { DurableActors } from '../actors/durable-actors.ts';
 import type { DurableActorDefinition } from '../actors/handlers.ts';
 import type runActor from './actor.ts';
-import type { WorkflowCode } from './definition.ts';
 import { Execution } from './execution.ts';
 import type { RunState } from './run-format.ts';
+import type { WorkflowCode } from './workflow-code.ts';
 
 export type RunActors =
   typeof runActor extends DurableActorDefinition<infer State, infer Methods, infer Collections>

@@ -2,7 +2,6 @@
 import type { Clock } from '@quorate/core';
 import { RareWarnings } from '@quorate/core/internal';
 import { activeTrace, traceTurn } from '../tracing.ts';
-import type { WorkflowCode } from './definition.ts';
 import type { Execution } from './execution.ts';
 import {
   type End,
@@ -15,6 +14,7 @@ import {
 } from './run-format.ts';
 import { newExecution, patient, type RunActors, replay } from './run-reader.ts';
 import { Turn, type TurnParts } from './turn.ts';
+import type { WorkflowCode } from './workflow-code.ts';
 
 const cachedMax = { count: 1_000, bytes: 64 * 2 ** 20 };
 /** So many reviews are all made, and after them one in so many. */

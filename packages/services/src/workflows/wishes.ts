@@ -1,6 +1,7 @@
 /** What the code of a run has asked for and not got yet, and how much of that may be in flight. It depends only on the history. */
-import type { Step } from './definition.ts';
+
 import { inFlightMax, type Outcome, type Payload, type Request } from './run-format.ts';
+import type { Step } from './workflow-code.ts';
 
 export interface StepAttempt {
   readonly kind: 'step';

@@ -5,7 +5,7 @@ import type { ActorSource, CallOptions, StateMachineDefinition } from '@quorate/
 import { environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
 import { invalid } from '../format/limits.ts';
 import { workerDrains } from '../jobs/draining.ts';
-import { codeOf, type WorkflowDefinition } from './definition.ts';
+import type { WorkflowDefinition } from './definition.ts';
 import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
 import type { RunClient } from './run-client.ts';
 
@@ -39,6 +39,7 @@ export class Workflows<Input = unknown, Result = unknown> implements AsyncDispos
    * Also starts a worker, unless `work` is `false`.
    *
    * @param name A key of `stateMachines` whose module is {@link workflowActorUrl}.
+   * @throws `ERR_OPTION_INVALID`, also for an invalid option of `defineWorkflow`.
    * @throws `ERR_UPGRADE_PENDING` while a member runs a release without workflows.
    */
   static async open<Input, Result>(
@@ -50,10 +51,10 @@ export class Workflows<Input = unknown, Result = unknown> implements AsyncDispos
     timeoutMsOf(options, ['work', 'concurrency', 'ttlMs', 'timeoutMs', 'signal']);
     if (typeof cluster?.openGroup !== 'function')
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
-    const [code, own] = [codeOf(definition), { ...options }];
+    const own = { ...options };
     const load = () => import('./run-client.ts');
     const { RunClient } = await (environmentOf(cluster).simulation?.standStillFor(load) ?? load());
-    return new Workflows(await RunClient.open(cluster, name, code, own));
+    return new Workflows(await RunClient.open(cluster, name, definition, own));
   }
 
   private constructor(client: RunClient) {

@@ -2,7 +2,7 @@
 /** Workflows from the build, on real threads: the guide's code, stored runs, and what the app's process sees of them. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { execFile } from 'node:child_process';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Cluster } from '@quorate/consensus';
@@ -125,15 +125,20 @@ test("a simulation takes workflowActor, and only the app's own rejections are un
   expect(stdout.trim().split('\n').sort()).toEqual(['caught', 'of a step', 'of the app']);
 });
 
-test('an app without workflows loads only their two entry points', () => {
-  const urls = new Set([new URL('../../dist/index.module.js', import.meta.url).href]);
-  let code = '';
+test('an app without workflows loads only the modules that export their names', () => {
+  const dist = new URL('../../dist/', import.meta.url).href;
+  const urls = new Set([`${dist}index.module.js`, `${dist}embed/index.js`]);
+  const modules = new Set<string>();
   for (const url of urls) {
-    const text = readFileSync(new URL(url.replace(/bundle\.js$/, 'bundle.module.js')), 'utf8');
+    const isBundle = url.endsWith('.bundle.js');
+    const text = readFileSync(new URL(isBundle ? url.replace(/js$/, 'module.js') : url), 'utf8');
     for (const [, path = ''] of text.matchAll(/^(?:import|export) (?:.* from )?["'](\.[^"']+)["'];/gm))
       urls.add(new URL(path, url).href);
-    code += text;
+    const hasMap = isBundle && existsSync(new URL(`${url}.map`));
+    const sources: string[] = hasMap
+      ? JSON.parse(readFileSync(new URL(`${url}.map`), 'utf8')).sources
+      : [url];
+    for (const source of sources) modules.add(/\/workflows\/([\w-]+)\.[jt]s$/.exec(source)?.[1] ?? 'other');
   }
-  const marks = ['function defineWorkflow', 'promiseHooks', 'noteTrouble', 'RunWorker', 'sleep after'];
-  expect(marks.filter((mark) => code.includes(mark))).toEqual(['function defineWorkflow']);
+  expect([...modules].sort()).toEqual(['definition', 'other', 'workflows']);
 });

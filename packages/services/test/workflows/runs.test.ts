@@ -36,6 +36,28 @@ test('a run waits for a month that is skipped, and is kept for a week', () =>
     expect(await waiters.get('a')).toBeUndefined();
   }));
 
+test('opening an invalid definition fails, and names the workflow and the option', () =>
+  simulateShop(async ({ cluster }) => {
+    const run = () => undefined;
+    const invalid = {
+      options: null,
+      run: {},
+      step: { run, step: {} },
+      version: { run, version: 0 },
+      keepMs: { run, keepMs: 1 },
+      steps: { run, steps: [run] },
+      'steps.pay': { run, steps: { pay: { run, retry: 1 } } },
+      'steps.pay.undo': { run, steps: { pay: { run, undo: 1 } } },
+      retries: { run, steps: { pay: { run, retries: 101 } } },
+    };
+    for (const [option, options] of Object.entries(invalid))
+      await expect(Workflows.open(cluster, 'order', defineWorkflow(options as never))).rejects.toMatchObject({
+        code: 'ERR_OPTION_INVALID',
+        message: expect.stringMatching(/^defineWorkflow\(\) of "order": /),
+        details: { option },
+      });
+  }));
+
 test('a loop over one notice is stuck instead of blocking its worker, and many waits that end are not', () =>
   simulateShop(
     async (shop) => {

@@ -1,0 +1,88 @@
+/** Checks the options of `defineWorkflow`, and fills in their defaults. */
+import { timeoutMsOf } from '@quorate/consensus/internal';
+import { CodedError } from '@quorate/core';
+import { checkFunction, checkName, checkWhole, invalid } from '../format/limits.ts';
+import { durationMsMax, termsOf } from '../jobs/queue/queue-options.ts';
+import {
+  type Flow,
+  isWorkflowDefinition,
+  optionsKey,
+  type StepFunction,
+  type StepOptions,
+} from './definition.ts';
+
+/** The limit for the names of steps, notices and methods, which are part of the keys in a history. */
+export const labelBytesMax = 256;
+
+export interface Step {
+  readonly run: StepFunction;
+  readonly undo: StepFunction | undefined;
+  readonly retries: number;
+  readonly delayMs: number;
+  readonly delayMsMax: number;
+  readonly attemptTimeoutMs: number | undefined;
+}
+
+export interface WorkflowCode {
+  readonly version: number;
+  readonly keepMs: number;
+  readonly steps: ReadonlyMap<string, Step>;
+  readonly run: (flow: Flow, input: unknown) => unknown;
+}
+
+type GivenOptions = Partial<Pick<WorkflowCode, 'version' | 'keepMs'>> &
+  Pick<WorkflowCode, 'run'> & { steps?: unknown };
+
+/** @throws CodedError ERR_OPTION_INVALID, which names the workflow, because the stack does not lead to its definition */
+export function codeOf(workflow: string, definition: unknown): WorkflowCode {
+  if (!isWorkflowDefinition(definition))
+    throw invalid('definition', definition, 'the result of defineWorkflow()');
+  try {
+    return checkedCodeOf(Reflect.get(definition, optionsKey));
+  } catch (error) {
+    if (!(error instanceof CodedError)) throw error;
+    throw new CodedError(
+      error.code,
+      `defineWorkflow() of ${JSON.stringify(workflow)}: ${error.message}`,
+      error.details,
+    );
+  }
+}
+
+function checkedCodeOf(options: GivenOptions): WorkflowCode {
+  timeoutMsOf(options as object, ['version', 'keepMs', 'steps', 'run']);
+  const { version = 1, keepMs = 7 * 86_400_000, steps = {}, run } = options;
+  checkFunction('run', run);
+  checkWhole('version', version, 1);
+  if (keepMs !== Number.POSITIVE_INFINITY) checkWhole('keepMs', keepMs, 1_000, durationMsMax);
+  if (typeof steps !== 'object' || steps === null || Array.isArray(steps))
+    throw invalid('steps', steps, 'an object that has the steps by name');
+  return {
+    version,
+    keepMs,
+    steps: new Map(Object.entries(steps).map(([name, step]) => [name, stepOf(name, step)])),
+    run,
+  };
+}
+
+function stepOf(name: string, given: unknown): Step {
+  const what = `steps.${name}`;
+  checkName('steps', name, 1, labelBytesMax);
+  if (name === 'then') throw invalid('steps', name, 'any other name, because `await` would call this step');
+  const options = (typeof given === 'function' ? { run: given } : given) as StepOptions;
+  const names = ['run', 'undo', 'retries', 'backoff', 'attemptTimeoutMs'];
+  if (
+    typeof options !== 'object' ||
+    options === null ||
+    Object.keys(options).some((key) => !names.includes(key))
+  )
+    throw invalid(what, given, `a function, or an object with ${names.join(', ')}`);
+  const { run, undo, retries = 20, backoff = {}, attemptTimeoutMs } = options;
+  checkFunction(`${what}.run`, run);
+  if (undo !== undefined) checkFunction(`${what}.undo`, undo);
+  // The three options mean what they do for jobs, which have the same limits.
+  termsOf('', { retries, backoff, ...(attemptTimeoutMs !== undefined && { attemptTimeoutMs }) });
+  const delayMs = backoff.delayMs ?? Math.min(1_000, backoff.delayMsMax ?? 1_000);
+  const delayMsMax = backoff.delayMsMax ?? Math.max(600_000, delayMs);
+  return { run, undo, retries, delayMs, delayMsMax, attemptTimeoutMs };
+}
