@@ -149,8 +149,8 @@ Your own state machine:
 ${variantNotes}
 
 Faults:
-  The run is divided equally among the faults, and each is injected a third of
-  the way into its part, plus a seeded fraction of an election timeout. With
+  The run is divided equally among the faults, and each occupies the middle of
+  its part, delayed by a seeded fraction of an election timeout. With
   --storage memory, a killed node loses its data and its vote and cannot rejoin,
   so the kills must leave a majority running.
 

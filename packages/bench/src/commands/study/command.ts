@@ -66,7 +66,7 @@ export function studyCommand(): Command {
         count(1, 100),
       ),
     )
-    .option('--quick', 'only try the command, with very short runs and one repeat')
+    .option('--quick', 'one repeat and, without --paper, very short runs')
     .addOption(option('--seed <number>', 'seed for keys and operations', count(0, seedMax), '1'))
     .option('--json <file>', 'write the full result to this file instead of result.json')
     .addHelpText('after', notes)
