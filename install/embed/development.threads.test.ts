@@ -170,6 +170,9 @@ test('a waiting run of a workflow continues with the edited code', async () => {
   app.write('actors/approval.ts', approval('Seen'));
   const server = startDevelopment(app, `storage: 'memory', workflows: { approval: {} }`);
   await server.run(`await (await quorate.open()).workflows.approval.at('a').start();`);
+  app.write('actors/approval.ts', approval('Seen').replace('run:', 'version: 0, run:'));
+  // The cluster is in memory, so the run would be lost if the invalid edit stopped it.
+  expect(await server.run('return quorate.open().catch(({ code }) => code);')).toBe('ERR_OPTION_INVALID');
   app.write('actors/approval.ts', approval('Approved'));
   const result = await server.run(`
     const run = (await quorate.open()).workflows.approval.at('a');

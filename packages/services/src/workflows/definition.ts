@@ -118,7 +118,20 @@ export function defineWorkflow<
   /** It may await only what `flow` gives it, alone or through `Promise.all`, `Promise.race` and their relatives. */
   run(flow: Flow<Steps>, input: Input): Result | Promise<Result>;
 }): WorkflowDefinition<Input, Result> {
-  return { [optionsKey]: options } as object as WorkflowDefinition<Input, Result>;
+  return { [optionsKey]: copyOf(options, 4) } as object as WorkflowDefinition<Input, Result>;
+}
+
+/** The app may change its objects before `open` reads them. The deepest one is the `backoff` of a step. */
+function copyOf(given: unknown, depth: number): unknown {
+  if (depth === 0 || !isPlainObject(given)) return given;
+  return Object.fromEntries(Object.entries(given).map(([key, value]) => [key, copyOf(value, depth - 1)]));
+}
+
+/** It also accepts a module's namespace, and the objects of another `vm` context. */
+export function isPlainObject(given: unknown): given is object {
+  if (typeof given !== 'object' || given === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(given);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
 export function isWorkflowDefinition(given: unknown): given is WorkflowDefinition {

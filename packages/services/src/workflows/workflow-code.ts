@@ -5,6 +5,7 @@ import { checkFunction, checkName, checkWhole, invalid } from '../format/limits.
 import { durationMsMax, termsOf } from '../jobs/queue/queue-options.ts';
 import {
   type Flow,
+  isPlainObject,
   isWorkflowDefinition,
   optionsKey,
   type StepFunction,
@@ -37,15 +38,16 @@ type GivenOptions = Partial<Pick<WorkflowCode, 'version' | 'keepMs'>> &
 export function codeOf(workflow: string, definition: unknown): WorkflowCode {
   if (!isWorkflowDefinition(definition))
     throw invalid('definition', definition, 'the result of defineWorkflow()');
+  const place = `defineWorkflow() of ${JSON.stringify(String(workflow))}`;
+  return checkAt(place, () => checkedCodeOf(Reflect.get(definition, optionsKey)));
+}
+
+function checkAt<Result>(place: string, check: () => Result): Result {
   try {
-    return checkedCodeOf(Reflect.get(definition, optionsKey));
+    return check();
   } catch (error) {
     if (!(error instanceof CodedError)) throw error;
-    throw new CodedError(
-      error.code,
-      `defineWorkflow() of ${JSON.stringify(workflow)}: ${error.message}`,
-      error.details,
-    );
+    throw new CodedError(error.code, `${place}: ${error.message}`, error.details);
   }
 }
 
@@ -55,8 +57,7 @@ function checkedCodeOf(options: GivenOptions): WorkflowCode {
   checkFunction('run', run);
   checkWhole('version', version, 1);
   if (keepMs !== Number.POSITIVE_INFINITY) checkWhole('keepMs', keepMs, 1_000, durationMsMax);
-  if (typeof steps !== 'object' || steps === null || Array.isArray(steps))
-    throw invalid('steps', steps, 'an object that has the steps by name');
+  if (!isPlainObject(steps)) throw invalid('steps', steps, 'a plain object that has the steps by name');
   return {
     version,
     keepMs,
@@ -81,7 +82,9 @@ function stepOf(name: string, given: unknown): Step {
   checkFunction(`${what}.run`, run);
   if (undo !== undefined) checkFunction(`${what}.undo`, undo);
   // The three options mean what they do for jobs, which have the same limits.
-  termsOf('', { retries, backoff, ...(attemptTimeoutMs !== undefined && { attemptTimeoutMs }) });
+  checkAt(what, () =>
+    termsOf('', { retries, backoff, ...(attemptTimeoutMs !== undefined && { attemptTimeoutMs }) }),
+  );
   const delayMs = backoff.delayMs ?? Math.min(1_000, backoff.delayMsMax ?? 1_000);
   const delayMsMax = backoff.delayMsMax ?? Math.max(600_000, delayMs);
   return { run, undo, retries, delayMs, delayMsMax, attemptTimeoutMs };

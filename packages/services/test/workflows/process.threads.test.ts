@@ -127,13 +127,14 @@ test("a simulation takes workflowActor, and only the app's own rejections are un
 
 test('an app without workflows loads only the modules that export their names', () => {
   const dist = new URL('../../dist/', import.meta.url).href;
-  const urls = new Set([`${dist}index.module.js`, `${dist}embed/index.js`]);
+  const urls = new Set([`${dist}index.module.js`, `${dist}machine.module.js`, `${dist}embed/index.js`]);
   const modules = new Set<string>();
   for (const url of urls) {
     const isBundle = url.endsWith('.bundle.js');
     const text = readFileSync(new URL(isBundle ? url.replace(/js$/, 'module.js') : url), 'utf8');
     for (const [, path = ''] of text.matchAll(/^(?:import|export) (?:.* from )?["'](\.[^"']+)["'];/gm))
       urls.add(new URL(path, url).href);
+    expect(text.includes('would call this step'), `${url} checks definitions`).toBe(false);
     const hasMap = isBundle && existsSync(new URL(`${url}.map`));
     const sources: string[] = hasMap
       ? JSON.parse(readFileSync(new URL(`${url}.map`), 'utf8')).sources

@@ -45,7 +45,7 @@ test('opening an invalid definition fails, and names the workflow and the option
       step: { run, step: {} },
       version: { run, version: 0 },
       keepMs: { run, keepMs: 1 },
-      steps: { run, steps: [run] },
+      steps: { run, steps: new Map([['pay', run]]) },
       'steps.pay': { run, steps: { pay: { run, retry: 1 } } },
       'steps.pay.undo': { run, steps: { pay: { run, undo: 1 } } },
       retries: { run, steps: { pay: { run, retries: 101 } } },
@@ -56,6 +56,19 @@ test('opening an invalid definition fails, and names the workflow and the option
         message: expect.stringMatching(/^defineWorkflow\(\) of "order": /),
         details: { option },
       });
+    await expect(Workflows.open(cluster, 'order', defineWorkflow(invalid.retries))).rejects.toThrow(
+      'steps.pay: option retries',
+    );
+  }));
+
+test('a definition keeps the steps that it was given', () =>
+  simulateShop(async ({ open }) => {
+    const steps = { region: { run: () => 'eu' } };
+    const definition = defineWorkflow({ steps, run: (flow) => flow.steps.region() });
+    steps.region.run = () => 'us';
+    const run = (await open(definition)).at('a');
+    await run.start();
+    expect(await run.result()).toBe('eu');
   }));
 
 test('a loop over one notice is stuck instead of blocking its worker, and many waits that end are not', () =>

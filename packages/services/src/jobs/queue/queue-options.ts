@@ -228,9 +228,9 @@ export function queueNamesOf(work: unknown): string[] {
 
 function backoffOf(backoff: NonNullable<QueuedJobOptions['backoff']>): readonly [number, number] {
   checkFields('backoff', backoff, ['delayMs', 'delayMsMax']);
-  const { delayMs = Math.min(backOffMs.first, backoff.delayMsMax ?? backOffMs.first) } = backoff;
   if (backoff.delayMsMax !== undefined)
     checkWhole('backoff.delayMsMax', backoff.delayMsMax, 0, durationMsMax);
+  const { delayMs = Math.min(backOffMs.first, backoff.delayMsMax ?? backOffMs.first) } = backoff;
   checkWhole('backoff.delayMs', delayMs, 0, backoff.delayMsMax ?? durationMsMax);
   return [delayMs, backoff.delayMsMax ?? Math.max(backOffMs.max, delayMs)];
 }
