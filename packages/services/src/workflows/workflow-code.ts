@@ -1,6 +1,7 @@
 /** Checks the options of `defineWorkflow`, and fills in their defaults. */
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
+import { optionUnknown } from '@quorate/core/internal';
 import { checkFunction, checkName, checkWhole, invalid } from '../format/limits.ts';
 import { durationMsMax, termsOf } from '../jobs/queue/queue-options.ts';
 import {
@@ -72,12 +73,10 @@ function stepOf(name: string, given: unknown): Step {
   if (name === 'then') throw invalid('steps', name, 'any other name, because `await` would call this step');
   const options = (typeof given === 'function' ? { run: given } : given) as StepOptions;
   const names = ['run', 'undo', 'retries', 'backoff', 'attemptTimeoutMs'];
-  if (
-    typeof options !== 'object' ||
-    options === null ||
-    Object.keys(options).some((key) => !names.includes(key))
-  )
+  if (typeof options !== 'object' || options === null)
     throw invalid(what, given, `a function, or an object with ${names.join(', ')}`);
+  const unknown = Object.keys(options).find((key) => !names.includes(key));
+  if (unknown !== undefined) throw optionUnknown(`${what}.${unknown}`, names.join(', '));
   const { run, undo, retries = 20, backoff = {}, attemptTimeoutMs } = options;
   checkFunction(`${what}.run`, run);
   if (undo !== undefined) checkFunction(`${what}.undo`, undo);

@@ -46,7 +46,8 @@ test('opening an invalid definition fails, and names the workflow and the option
       version: { run, version: 0 },
       keepMs: { run, keepMs: 1 },
       steps: { run, steps: new Map([['pay', run]]) },
-      'steps.pay': { run, steps: { pay: { run, retry: 1 } } },
+      'steps.pay': { run, steps: { pay: 1 } },
+      'steps.pay.retry': { run, steps: { pay: { run, retry: 1 } } },
       'steps.pay.undo': { run, steps: { pay: { run, undo: 1 } } },
       retries: { run, steps: { pay: { run, retries: 101 } } },
     };
