@@ -169,10 +169,14 @@ test('a waiting run of a workflow continues with the edited code', async () => {
     export default defineWorkflow({ run: async ({ waitFor }) => \`${word} by \${await waitFor('answer')}\` });`;
   app.write('actors/approval.ts', approval('Seen'));
   const server = startDevelopment(app, `storage: 'memory', workflows: { approval: {} }`);
-  await server.run(`await (await quorate.open()).workflows.approval.at('a').start();`);
+  await server.run(`
+    globalThis.former = await quorate.open();
+    await former.workflows.approval.at('a').start();`);
   app.write('actors/approval.ts', approval('Seen').replace('run:', 'version: 0, run:'));
-  // The cluster is in memory, so the run would be lost if the invalid edit stopped it.
-  expect(await server.run('return quorate.open().catch(({ code }) => code);')).toBe('ERR_OPTION_INVALID');
+  const afterMistake = await server.run(`
+    const code = await quorate.open().catch(({ code }) => code);
+    return [code, (await former.workflows.approval.get('a')).id];`);
+  expect(afterMistake).toEqual(['ERR_OPTION_INVALID', 'a']);
   app.write('actors/approval.ts', approval('Approved'));
   const result = await server.run(`
     const run = (await quorate.open()).workflows.approval.at('a');
