@@ -2,7 +2,7 @@
 /** A disk hangs and blocks its thread, and the other nodes of the process are not affected. */
 import { execFileSync, spawn } from 'node:child_process';
 import { constants, existsSync, readdirSync, rmSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { access, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '@quorate/consensus';
@@ -70,6 +70,8 @@ function hold(directory: string, node: string, call: string): () => Promise<void
 
 describe.each(oneInCi(algorithms, 1))('%s', (algorithm) => {
   test('a leader whose disk hangs by a fault is deposed, the other two go on, and all threads end', async () => {
+    // Node starts its pool of threads for files at the first asynchronous call, and never ends it.
+    await access(heldDiskCalls);
     const threadsBefore = threads();
     const cluster = await startLedger({
       algorithm,
