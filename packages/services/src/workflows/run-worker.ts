@@ -17,6 +17,8 @@ import { Turn, type TurnParts } from './turn.ts';
 import type { WorkflowCode } from './workflow-code.ts';
 
 const cachedMax = { count: 1_000, bytes: 64 * 2 ** 20 };
+/** A worker does not learn that another has ended a run, so it drops idle executions whose replay is cheap. */
+const shortHistory = { lengthMax: 100, idleMsMax: 60_000 };
 /** So many reviews are all made, and after them one in so many. */
 const reviewsMax = 100;
 
@@ -24,6 +26,7 @@ interface Cached {
   readonly execution: Execution;
   /** The length of the history at its last review. */
   reviewed: number;
+  cachedAtMs: number;
 }
 
 /** The end of a run that a worker has stored, so it is durable. */
@@ -109,7 +112,7 @@ export class RunWorker implements TurnParts {
     const cached =
       former !== undefined && terms?.runId === state.runId && terms.isForced === state.isForced
         ? former
-        : { execution: newExecution(this.#code, id, state, this.clock), reviewed: 0 };
+        : { execution: newExecution(this.#code, id, state, this.clock), reviewed: 0, cachedAtMs: 0 };
     const { execution } = cached;
     const turn = new Turn(this, execution, { ...begun, askedAtMs });
     if ((await turn.work(signal)) === 'fenced') return null;
@@ -152,11 +155,13 @@ export class RunWorker implements TurnParts {
         .retry(false)
         .catch(() => undefined);
     this.#uncache(execution.id);
+    cached.cachedAtMs = this.clock.nowMs();
     this.#cached.set(execution.id, cached);
     this.#cachedBytes += execution.bytes;
-    for (const id of this.#cached.keys()) {
-      if (this.#cached.size <= cachedMax.count && this.#cachedBytes <= cachedMax.bytes) break;
-      this.#uncache(id);
+    for (const [id, older] of this.#cached) {
+      const isFull = this.#cached.size > cachedMax.count || this.#cachedBytes > cachedMax.bytes;
+      if (!isFull && cached.cachedAtMs - older.cachedAtMs <= shortHistory.idleMsMax) break;
+      if (isFull || older.execution.seen <= shortHistory.lengthMax) this.#uncache(id);
     }
   }
 

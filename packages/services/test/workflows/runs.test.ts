@@ -36,6 +36,35 @@ test('a run waits for a month that is skipped, and is kept for a week', () =>
     expect(await waiters.get('a')).toBeUndefined();
   }));
 
+test('a worker drops a run that has waited for a minute, unless its history is long', () =>
+  simulateShop(async ({ cluster, open }) => {
+    const executed: string[] = [];
+    const orders = await open(
+      defineWorkflow({
+        steps: { work: (_, at: number) => at },
+        async run({ id, steps, waitFor }, length: number) {
+          executed.push(id);
+          for (const at of range(length)) await steps.work(at);
+          await waitFor('paid');
+          await waitFor('shipped');
+        },
+      }),
+    );
+    await orders.at('short').start(5);
+    await orders.at('long').start(120);
+    await cluster.sleep(40_000);
+    await orders.at('recent').start(5);
+    await cluster.sleep(40_000);
+    await orders.at('new').start(5);
+    await cluster.sleep(1_000);
+    executed.length = 0;
+    for (const id of ['short', 'long', 'recent']) await orders.at(id).notify('paid');
+    await cluster.sleep(1_000);
+    expect(new Set(executed)).toEqual(new Set(['short']));
+    for (const id of ['short', 'long', 'recent'])
+      expect(await orders.get(id)).toMatchObject({ waitingFor: ['notice shipped'] });
+  }));
+
 test('opening an invalid definition fails, and names the workflow and the option', () =>
   simulateShop(async ({ cluster }) => {
     const run = () => undefined;
