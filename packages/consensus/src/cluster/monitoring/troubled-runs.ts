@@ -26,7 +26,6 @@ const gauges = [
 ] as const;
 
 export function runMetrics(workflows: readonly TroubledRuns[]): MetricFamily[] {
-  if (workflows.length === 0) return [];
   return gauges.map(([name, field, help]) => ({
     name,
     type: 'gauge',
