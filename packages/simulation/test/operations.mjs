@@ -12,6 +12,7 @@ import {
 import {
   inspectDirectoryOn,
   inspectPrefix,
+  observerOf,
   readStoredCluster,
   recover,
   requireMemory,
@@ -85,6 +86,8 @@ async function onAddresses(world, tool, algorithm) {
   await members[0].propose('two', patient);
   await world.sleep(3_000);
   assert.equal((await members[0].health()).status, 'ok');
+  await members[0].transferLeadership('b', patient);
+  assert.ok((await observerOf(members[0]).transferAway('b', patient)).size > 0);
   for (const member of members) await member.stop();
 
   await recover(directories.a, '/recovered', tool.on({ ...machines, confirm: async () => undefined }));

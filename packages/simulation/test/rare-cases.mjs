@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { defineStateMachine } from '@quorate/consensus';
 import { defineSqlMachine } from '@quorate/consensus/sql';
 import { calls, defineActor, loopbackLink, methods, silentLog } from '@quorate/core';
-import { namedSecretOf } from '@quorate/core/internal';
+import { namedSecretOf, pause } from '@quorate/core/internal';
 import { simulateActors, simulateCluster } from '@quorate/simulation';
 import { World } from '@quorate/simulation/internal';
 import { MemoryFileSystem, tracingFileSystem } from '@quorate/storage';
@@ -262,6 +262,16 @@ async function usePool() {
   assert.match(lines.join(), /SyntaxError/);
 }
 
+async function overloadPool() {
+  const slow = defineActor(({ clock }) => ({ receive: () => pause(clock, 100) }));
+  await simulateActors({ seed: 1, nodes: ['a'], modules: { 'simulated:slow': slow } }, async (system) => {
+    const pool = await system.pool('slow', 'simulated:slow');
+    const asks = [150, 150, 250, 1_000].map((timeoutMs) => pool.ask(null, { timeoutMs }));
+    const outcomes = (await Promise.allSettled(asks)).map(({ reason }) => reason?.code);
+    assert.deepEqual(outcomes, [undefined, 'ERR_ASK_TIMEOUT', 'ERR_OVERLOADED', undefined]);
+  });
+}
+
 async function failOverPostgres(world) {
   const options = { stateMachine, storage: { postgres: 'postgres://simulated/app' }, startTimeoutMs: 30_000 };
   const first = await spawn(world, 'a').start(options);
@@ -310,4 +320,5 @@ export async function meetRareCases() {
   await simulateCluster({ seed: 1, faults: false, stateMachine: adding(1) }, traceBackup);
   await simulateCluster({ seed: 1, faults: false, stateMachine: adding(1) }, swapToBrokenProtocol);
   await usePool();
+  await overloadPool();
 }
