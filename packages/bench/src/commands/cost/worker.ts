@@ -26,6 +26,8 @@ async function count(algorithm: string, name: OperationName, directory: string):
   const run = async (times: number): Promise<void> => {
     for (let wave = 0; wave < times; wave++)
       await Promise.all(Array.from({ length: waveSize }, (_, at) => call(at)));
+    // A spare follower receives and applies entries at its ticks, so its share of the work ends later.
+    await pause(systemClock, timing.heartbeatMs);
   };
   await run(warmUpWaves);
   await countsOfNodes();

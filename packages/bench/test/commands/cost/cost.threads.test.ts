@@ -22,7 +22,7 @@ test('an update rewrites only the counted rows, and a count above its budget fai
   const update = await startBench<Budget>(`${line} --update --top 200`, {}, []).ended;
   expect(update.exit).toEqual(cleanExit);
   // The state machine calls this function once for each write, in each of the three threads.
-  expect(update.stdout).toMatch(/ (2\.[5-9]|3\.[0-4])\d* {2}registerOf\n/);
+  expect(update.stdout).toMatch(/ (2\.9|3\.0)\d {2}registerOf\n/);
   const { calls, bytes } = update.result?.rows[0] ?? row;
   expect(JSON.parse(readFileSync(file, 'utf8')).rows).toEqual([{ ...row, calls, bytes }, other]);
 });
