@@ -229,7 +229,8 @@ const needingServer = (kind: string) =>
     test: {
       include: [`{packages/*/test,examples}/**/*.${kind}.test.ts`],
       server,
-      env,
+      // The tests of the deployment install packages, for which a proxy may need the extra certificates.
+      env: kind === 'deploy' ? {} : env,
       tags,
       setupFiles: timing,
       reporters: ['default', ...summary],
