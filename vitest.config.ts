@@ -61,9 +61,9 @@ const mockingFiles = filesWhere((text) =>
   ),
 );
 
-/** Files that replace methods or globals, or measure the heap, cannot share a process with others either. */
+/** Files that replace methods or globals, or measure the heap or CPU time, cannot share a process with others either. */
 const isolatedFiles = filesWhere((text) =>
-  /(take-out|uncaught-errors)\.ts|\bvi\.(?!fn\b)|memoryUsage|expose.gc|mock\.timers|process\.(on|chdir)/.test(
+  /(take-out|uncaught-errors)\.ts|\bvi\.(?!fn\b)|(memory|cpu)Usage|expose.gc|mock\.timers|process\.(on|chdir)/.test(
     text,
   ),
 );
