@@ -14,7 +14,7 @@ import { booking, helper, ran } from '../stored-data/booking.mjs';
 
 const patient = { timeoutMs: 60_000 };
 
-test("the guide's order is charged once, and refunded if it is cancelled", async () => {
+test("the guide's order is charged once, and refunded only if it is cancelled", async () => {
   const charged = new Map<string, number>();
   const bank = {
     charge: async (cents: number, { key }: { key: string }) => void charged.set(key, cents),
@@ -30,8 +30,9 @@ test("the guide's order is charged once, and refunded if it is cancelled", async
     },
     async run({ steps, waitFor, sleep }, order: { cents: number }) {
       await steps.charge(order.cents);
-      const parcel = await Promise.race([waitFor<string>('shipped'), sleep(7 * 86_400_000)]);
-      if (parcel === undefined) throw new Error('Nothing was shipped.');
+      const week = sleep(7 * 86_400_000).then(() => null);
+      const parcel = await Promise.race([waitFor<string>('shipped'), week]);
+      if (parcel === null) throw new Error('Nothing was shipped.');
       return parcel;
     },
   });
@@ -52,7 +53,10 @@ test("the guide's order is charged once, and refunded if it is cancelled", async
   await expect.poll(() => charged.size, { timeout: patient.timeoutMs }).toBe(2);
   await checkouts.at('order-18', patient).cancel();
   await expect(checkouts.at('order-18').result()).rejects.toMatchObject({ code: 'ERR_ABORTED' });
-  expect([[...charged.values()], warnings]).toEqual([[1_200], []]);
+  await checkouts.at('order-19', patient).start({ cents: 7 });
+  await checkouts.at('order-19', patient).notify('shipped');
+  expect(await checkouts.at('order-19').result()).toBeUndefined();
+  expect([[...charged.values()], warnings]).toEqual([[1_200, 7], []]);
 });
 
 test('the stored runs of format 1 continue without repeating a step', async ({ onTestFinished }) => {
