@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
+import { older, previous } from '../packages/cli/test/network/previous-release.ts';
 import configOf from '../vitest.config.ts';
 
 const run = join(import.meta.dirname, '../.ci/run');
@@ -29,14 +30,13 @@ describe.runIf(process.platform === 'linux')('the parts of CI', () => {
   );
 
   test('upgrade from each release under both algorithms', () => {
-    const inTurn = (turn: number) =>
-      execFileSync(run, ['--list', 'upgrade'], withTurn(`${turn}`)).match(/raft|multi-paxos/g);
-    expect([0, 3, 4, 7].map(inTurn)).toEqual([
-      ['raft', 'raft'],
-      ['multi-paxos', 'raft'],
-      ['raft', 'multi-paxos'],
-      ['multi-paxos', 'multi-paxos'],
-    ]);
+    const upgrades = Array.from({ length: 12 }, (_, turn) => {
+      const commands = execFileSync(run, ['--list', 'upgrade'], withTurn(`${turn}`));
+      const [ofPrevious, ofOlder] = commands.match(/raft|multi-paxos/g) ?? [];
+      return [`${previous.name} ${ofPrevious}`, `${older[turn % older.length]?.name} ${ofOlder}`];
+    });
+    const wanted = [previous, ...older].flatMap(({ name }) => [`${name} raft`, `${name} multi-paxos`]);
+    expect(new Set(upgrades.flat())).toEqual(new Set(wanted));
   });
 
   test('reject a turn that does not exist', () => {

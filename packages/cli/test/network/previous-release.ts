@@ -13,7 +13,6 @@ import {
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 
 export const workingTree = resolve(import.meta.dirname, '../../../..');
 
@@ -30,10 +29,10 @@ export interface Release {
 }
 
 export const previous: Release = {
-  name: '0.6.0',
-  commit: '9a5ece87',
+  name: '0.7.0',
+  commit: '0ebe3a52',
   level: 5,
-  servicesVersion: 7,
+  servicesVersion: 8,
   actorsVersion: 2 ** 30 + 2,
   hasSqlTransactions: true,
   inspectsActors: true,
@@ -48,8 +47,17 @@ export const lastWithoutRows: Release = {
   hasSqlTransactions: true,
 };
 
-/** The other releases whose members and clients are supported. CI upgrades from one of them in each turn. */
-export const older: readonly Release[] = oneInCi([
+/** The other releases whose members and clients are supported. */
+export const older: readonly Release[] = [
+  {
+    name: '0.6.0',
+    commit: '9a5ece87',
+    level: 5,
+    servicesVersion: 7,
+    actorsVersion: 2 ** 30 + 2,
+    hasSqlTransactions: true,
+    inspectsActors: true,
+  },
   lastWithoutRows,
   {
     name: '0.4.0',
@@ -68,7 +76,7 @@ export const older: readonly Release[] = oneInCi([
     hasSqlTransactions: true,
   },
   { name: '0.2.0', commit: '4c789949', level: 3, servicesVersion: 4, hasSqlTransactions: false },
-]);
+];
 
 export const withoutHistory = 'the git history lacks an earlier release: run git fetch --unshallow';
 

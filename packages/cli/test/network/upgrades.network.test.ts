@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@quorate/core';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { isInCi } from '../../../core/test/ci-sample.ts';
+import { isInCi, oneInCi } from '../../../core/test/ci-sample.ts';
 import { freeAddresses } from '../command.ts';
 import { Deployment, type DeploymentOptions, type Machine } from './deployment.ts';
 import { Load } from './load.ts';
@@ -162,7 +162,10 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     await expectNoFailure();
   });
 
-  test.for([['previous', previous], ...older.map((release) => [release.name, release] as const)] as const)(
+  test.for([
+    ['previous', previous],
+    ...oneInCi(older).map((release) => [release.name, release] as const),
+  ] as const)(
     'no call of an old or a new client fails during rollbacks and an upgrade from the %s release',
     async ([, release], { skip }) => {
       const build = await buildRelease(release);

@@ -38,6 +38,7 @@ const earlierReleases: readonly (Formats & { readonly release: string })[] = [
   { release: '0.4.0', level: 5, services: 6, database: 2, actors: pagedActorsVersion },
   { release: '0.5.0', level: 5, services: 6, database: 2, actors: keyedActorsVersion },
   { release: '0.6.0', level: 5, services: 7, database: 2, actors: keyedActorsVersion },
+  { release: '0.7.0', level: 5, services: 8, database: 2, actors: keyedActorsVersion },
 ];
 
 const parts = Object.keys(noFormats) as readonly (keyof Formats)[];

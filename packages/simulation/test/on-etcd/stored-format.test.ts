@@ -41,13 +41,18 @@ test('keys of format 1 open whole, and replay to the hashes of their marks', () 
   }));
 
 test.each([
-  ['0.2.0', { release: '0.2.0', level: 3 }, [3, 4, 1], ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0']],
-  ['0.3.0', { release: '0.3.0', level: 4 }, [4, 5, 2], ['0.3.0', '0.4.0', '0.5.0', '0.6.0']],
+  [
+    '0.2.0',
+    { release: '0.2.0', level: 3 },
+    [3, 4, 1],
+    ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'],
+  ],
+  ['0.3.0', { release: '0.3.0', level: 4 }, [4, 5, 2], ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0']],
   [
     'a release that differs only in a version',
     { release: '0.4.0', level: newestFormats.level, formats: { ...newestFormats, services: 4 } },
     [newestFormats.level, 4, 2],
-    ['0.4.0', '0.5.0', '0.6.0'],
+    ['0.4.0', '0.5.0', '0.6.0', '0.7.0'],
   ],
 ])(
   'an instance of %s that has opened no group limits all groups to its formats',
