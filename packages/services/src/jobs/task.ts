@@ -1,9 +1,11 @@
 /** The API for writing tasks. */
+import { isAbsolute } from 'node:path';
 import type { Readable } from 'node:stream';
+import { pathToFileURL } from 'node:url';
 import { moduleInvalid } from '@quorate/core';
 import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
 import type { ReadStreamOptions } from '../files/options.ts';
-import { checkFunction } from '../format/limits.ts';
+import { checkFunction, invalid } from '../format/limits.ts';
 
 /** The second argument of a task function. Each attempt gets its own context, which you can destructure. */
 export interface TaskContext {
@@ -95,6 +97,35 @@ declare const taskKey: unique symbol;
 export interface TaskUrl<Task extends TaskDefinition = TaskDefinition> extends URL {
   /** Exists only for the compiler. */
   readonly [taskKey]?: Task;
+}
+
+/**
+ * Returns the URL of a task's module, with the types of the task. Use it instead of `new URL(path, import.meta.url)`
+ * in code that a bundler sees. A bundler takes that expression for an asset, and may publish the task's source.
+ *
+ * @param path The path of the task's module, relative to `base`.
+ * @param base `import.meta.url`, or `__filename` in CommonJS.
+ * @throws `ERR_OPTION_INVALID` if `path` is not a path, or `base` is missing or relative.
+ *
+ * @example
+ * ```ts
+ * import { taskUrl } from 'quorate/services';
+ * import type mail from './mail.js';
+ *
+ * const mailUrl = taskUrl<typeof mail>('./mail.js', import.meta.url);
+ * ```
+ */
+export function taskUrl<Task extends TaskDefinition = TaskDefinition>(
+  path: string,
+  base: string,
+): TaskUrl<NoInfer<Task>> {
+  // The test for a path comes first, because one with a drive letter also parses as a URL.
+  const baseUrl = typeof base === 'string' && isAbsolute(base) ? pathToFileURL(base).href : base;
+  if (typeof baseUrl !== 'string' || !URL.canParse('.', baseUrl))
+    throw invalid('base', base, 'import.meta.url, or __filename in CommonJS');
+  if (typeof path !== 'string' || path === '' || !URL.canParse(path, baseUrl))
+    throw invalid('path', path, "the path of a task's module, such as './mail.js'");
+  return new URL(path, baseUrl);
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   type Jobs,
   type Sender,
   type TaskUrl,
+  taskUrl,
 } from '../../src/index.ts';
 
 const mail = defineTask(async ({ to }: { to: string }) => to.length);
@@ -30,6 +31,13 @@ test('the calls of Jobs take their types from the URL', () => {
     // @ts-expect-error the field is a string
     jobs.schedule('daily', mailUrl, { to: 1 }, { everyMs: 1 }),
   ]).toBeFunction();
+});
+
+test('taskUrl has the types of its argument, and does not infer them from its use', () => {
+  expectTypeOf(taskUrl<typeof mail>('./mail.ts', import.meta.url)).toEqualTypeOf<TaskUrl<typeof mail>>();
+  expectTypeOf((jobs: Jobs) => jobs.run(taskUrl('./other.ts', import.meta.url), 1)).returns.toEqualTypeOf<
+    Promise<unknown>
+  >();
 });
 
 test('a plain URL accepts any input, and a caller can still name the result', () => {

@@ -5,7 +5,8 @@ import { dirname, relative, resolve } from 'node:path';
 import { sourceExtension } from '../../jobs/built-folders.ts';
 import { packageNameOf } from './bundler.ts';
 
-const relativeUrl = /\bnew URL\(\s*['"`]([^'"`$:\n]+)['"`]\s*,\s*import\.meta\.url/g;
+const relativeUrl =
+  /\b(?:new URL|taskUrl(?:<[^;\n]*?>)?)\(\s*['"`]([^'"`$:\n]+)['"`]\s*,\s*(?:import\.meta\.url|__filename)/g;
 const namedRequire = /\b(\w+)\s*=\s*(?:\w+\.)?createRequire\(/g;
 const callWithText = /\b(createRequire\([^()]*\)|\w+)\(\s*['"`]([^'"`$\n]+)['"`]\s*\)/g;
 
