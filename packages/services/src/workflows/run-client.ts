@@ -18,6 +18,7 @@ import {
   errorOf,
   fromPayload,
   printOf,
+  type RunState,
   type TurnInput,
   toPayload,
   troublesId,
@@ -27,7 +28,14 @@ import type { RunActors } from './run-reader.ts';
 import { RunWorker } from './run-worker.ts';
 import { codeOf, labelBytesMax } from './workflow-code.ts';
 
+interface Misfit {
+  id: string;
+  problem: string;
+}
+
 const defaultDrainMs = 10_000;
+/** `check` replays so many runs at the same time, so that their reads share round trips. */
+const reviewsAtOnce = 64;
 
 export class RunClient {
   readonly #name: string;
@@ -141,14 +149,15 @@ export class RunClient {
     for await (const [, entry] of this.#runs.entries(checkId(id), 'history', options)) yield eventOf(entry);
   }
 
-  async *check(prefix: string, options: CallOptions): AsyncGenerator<{ id: string; problem: string }> {
+  async *check(prefix: string, options: CallOptions): AsyncGenerator<Misfit> {
+    const unfinished = new Map<string, RunState>();
     for await (const { id, state } of this.#runs.list(prefix, options)) {
-      if (id === troublesId || state.end !== null) continue;
-      const problem = await this.#worker.review(id, state, options.signal);
-      // The history of a run that has been removed meanwhile fits no code.
-      if (problem !== undefined && (await this.#runs.get(id, options))?.runId === state.runId)
-        yield { id, problem };
+      if (id !== troublesId && state.end === null) unfinished.set(id, state);
+      if (unfinished.size < reviewsAtOnce) continue;
+      yield* this.#misfitsAmong(unfinished, options);
+      unfinished.clear();
     }
+    yield* this.#misfitsAmong(unfinished, options);
   }
 
   async drain(drainMs: number): Promise<void> {
@@ -166,6 +175,18 @@ export class RunClient {
     } finally {
       await this.#runs.close();
     }
+  }
+
+  async *#misfitsAmong(runs: ReadonlyMap<string, RunState>, options: CallOptions): AsyncGenerator<Misfit> {
+    const reviews = Array.from(runs, async ([id, state]) => {
+      const problem = await this.#worker.review(id, state, options.signal);
+      // The history of a run that has been removed meanwhile fits no code.
+      if (problem === undefined || (await this.#runs.get(id, options))?.runId !== state.runId) return [];
+      return [{ id, problem }];
+    });
+    // No review may be left running if one fails, or the caller leaves its loop.
+    await Promise.allSettled(reviews);
+    for (const review of reviews) yield* await review;
   }
 
   async #result(id: string, options: CallOptions): Promise<unknown> {

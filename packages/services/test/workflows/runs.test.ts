@@ -65,6 +65,22 @@ test('a worker drops a run that has waited for a minute, unless its history is l
       expect(await orders.get(id)).toMatchObject({ waitingFor: ['notice shipped'] });
   }));
 
+test('check replays a bounded number of runs at the same time, and yields the misfits in order', () =>
+  simulateShop(async ({ cluster, open }) => {
+    const ids = range(70).map((at) => `${100 + at}`);
+    const waiters = await open(waiter);
+    await Promise.all(ids.map((id) => waiters.at(id, patient).start(dayMs)));
+    await cluster.sleep(5_000);
+    const replayed = new Set<string>();
+    const changed = defineWorkflow({
+      steps: { other: () => undefined },
+      run: ({ id, steps }) => replayed.add(id) && steps.other(),
+    });
+    const seen: [id: string, replayed: number][] = [];
+    for await (const { id } of (await open(changed, { work: false })).check()) seen.push([id, replayed.size]);
+    expect(seen).toEqual(ids.map((id, at) => [id, at < 64 ? 64 : 70]));
+  }));
+
 test('opening an invalid definition fails, and names the workflow and the option', () =>
   simulateShop(async ({ cluster }) => {
     const run = () => undefined;
