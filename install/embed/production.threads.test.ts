@@ -1,7 +1,7 @@
 // @module-tag slow
 /** `embed` in an esbuild bundle, whose output runs in another folder without the sources and without esbuild. */
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
@@ -11,6 +11,7 @@ import { App } from '../app.ts';
 import {
   commandLoop,
   emptyApp,
+  installQuorate,
   linkQuorate,
   quorateCommand,
   room,
@@ -45,16 +46,6 @@ async function bundle(app: App, outfile: string): Promise<void> {
       js: `const require = process.getBuiltinModule('module').createRequire(import.meta.url), __dirname = '', __filename = '';`,
     },
   });
-}
-
-/** Unlike a link, a copy makes the folder of the app the root, and has no esbuild beside it. */
-function installQuorate(app: App): void {
-  const packages = ['core', 'storage', 'consensus', 'services'].map((name) => `packages/${name}`);
-  const filter = (path: string) => !/\/(src|test|node_modules|\.turbo)$|\.(ts|map)$/.test(path);
-  for (const path of ['package.json', ...packages])
-    cpSync(join(root, path), join(app.folder, 'node_modules/quorate', path), { recursive: true, filter });
-  for (const name of ['comlink', 'croner', 'msgpackr', 'piscina'])
-    symlinkSync(join(root, 'node_modules', name), join(app.folder, 'node_modules', name));
 }
 
 test('the copied output runs actors and tasks, survives a crash, and ends on SIGTERM', async () => {

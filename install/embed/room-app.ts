@@ -1,7 +1,7 @@
 /** An app that uses `embed`, and a process of it that runs what a test sends. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
@@ -66,6 +66,19 @@ export function emptyApp(): App {
 export function linkQuorate(app: App): void {
   mkdirSync(join(app.folder, 'node_modules'), { recursive: true });
   symlinkSync(root, join(app.folder, 'node_modules/quorate'));
+}
+
+/**
+ * Unlike a link, a copy makes the folder of the app the root, and has no esbuild beside it.
+ * @param modules the `node_modules` that gets it, relative to the app
+ */
+export function installQuorate(app: App, modules = 'node_modules'): void {
+  const packages = ['core', 'storage', 'consensus', 'services'].map((name) => `packages/${name}`);
+  const filter = (path: string) => !/\/(src|test|node_modules|\.turbo)$|\.(ts|map)$/.test(path);
+  for (const path of ['package.json', ...packages])
+    cpSync(join(root, path), join(app.folder, modules, 'quorate', path), { recursive: true, filter });
+  for (const name of ['comlink', 'croner', 'msgpackr', 'piscina'])
+    symlinkSync(join(root, 'node_modules', name), join(app.folder, modules, name));
 }
 
 /** Follows the code of a main module, whose variables the commands can use. */

@@ -1,10 +1,10 @@
 /** `buildModules`, which `quorate build` calls. */
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join, relative, resolve, sep } from 'node:path';
 import { CodedError, optionInvalid } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
 import { compile } from './compile.ts';
+import { providePackages } from './external-packages.ts';
 import { type Manifest, manifestIn, outputName, replaceOutput } from './output-folder.ts';
 import { modulesIn } from './source-folder.ts';
 import { tsconfigOf } from './tsconfig.ts';
@@ -76,7 +76,7 @@ export async function build(
   }
   const tsconfig = tsconfigOf(folder);
   const order = { modules, external, tsconfig: tsconfig.override, isDevelopment };
-  const { files, inputs, externals, warnings, developmentId } = await compile(order);
+  const { files, inputs, externalImports, warnings, developmentId } = await compile(order);
   const manifest = {
     folder: relative('.', folder).replaceAll(sep, '/') || '.',
     modules: [...modules.keys()],
@@ -84,12 +84,7 @@ export async function build(
     developmentId,
   };
   replaceOutput(output, files, manifest);
-  const missing = externals
-    .filter((name) => !isInstalledFor(output, name))
-    .map(
-      (name) =>
-        `the external package ${name} cannot be found from ${output}: install it where the output runs`,
-    );
+  const missing = await providePackages(output, external, externalImports);
   return {
     output,
     manifest,
@@ -120,14 +115,4 @@ function hasModules(output: string): boolean {
 
 function isText(value: unknown): value is string {
   return typeof value === 'string' && value !== '';
-}
-
-/** It looks for the folder, because `require.resolve` rejects a package that offers only `import`. */
-function isInstalledFor(output: string, name: string): boolean {
-  const folders = createRequire(join(output, 'package.json')).resolve.paths(name);
-  return (
-    folders === null ||
-    process.versions['pnp'] !== undefined ||
-    folders.some((folder) => existsSync(join(folder, name)))
-  );
 }

@@ -4,13 +4,15 @@ import { existsSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, posix, relative, resolve, sep } from 'node:path';
 import type { BuildOptions, Metafile, Plugin } from 'esbuild';
-import { type Bundle, bundle, describe, filterOf, isOwnFile, packageNameOf } from './bundler.ts';
+import { type Bundle, bundle, describe, filterOf, isOwnFile } from './bundler.ts';
 import { requireUtf8 } from './encoding.ts';
+import { type ExternalImport, externalImportsIn } from './external-packages.ts';
 import { locating, usesOwnLocation } from './helper-locations.ts';
 import { importOrdersIn, starterOf, starting } from './import-order.ts';
 import { leftOutBy } from './left-out.ts';
 import { requireLinked } from './link-check.ts';
 import { outputName } from './output-folder.ts';
+import { nativePackagesAmong } from './packages.ts';
 import { changedAtMsOf, foldersIn } from './source-folder.ts';
 
 interface Compilation {
@@ -18,8 +20,7 @@ interface Compilation {
   readonly files: ReadonlyMap<string, string>;
   /** The app's own files that were read, and the folders that an import with a variable searches. */
   readonly inputs: readonly string[];
-  /** The packages of `external` that the output imports. */
-  readonly externals: readonly string[];
+  readonly externalImports: readonly ExternalImport[];
   readonly warnings: readonly string[];
   readonly developmentId: string | undefined;
 }
@@ -98,16 +99,15 @@ export async function compile({ modules, external, tsconfig, isDevelopment }: Or
   }
   if (kept.size > 0) await requireLinked(files, modules);
   if (isDevelopment) addQueryToChunks(files, modules, query);
-  const imported = Object.values(outputs).flatMap(({ imports }) =>
-    imports.filter((one) => one.external).map(({ path }) => packageNameOf(path)),
-  );
+  const inlined = Object.values(outputs).flatMap((output) => Object.keys(output.inputs));
   return {
     files,
     inputs: [...sources, ...ownInputs.flatMap((name) => searchedBy(name, inputs))],
-    externals: [...new Set(external.map(packageNameOf))].filter((name) => imported.includes(name)),
+    externalImports: externalImportsIn(whole.metafile, ['quorate', ...external]),
     warnings: [
       ...whole.warnings.map(describe),
       ...sources.flatMap((path) => leftOutBy(path, [...modulePaths], external)),
+      ...nativePackagesAmong(inlined),
     ],
     developmentId,
   };
