@@ -97,11 +97,23 @@ describe.each([
     port1.close();
   });
 
+  test.each([1, 30, 300, 20_000, 40_000])(
+    'keeps half a surrogate pair in a text of %i units',
+    async (length) => {
+      const texts = [
+        '\ud83d'.padStart(length, 'a'),
+        '\ude00'.padEnd(length, 'é'),
+        '\ufeff\ud83d'.padEnd(length),
+      ];
+      const sent = texts.map((text) => [text, { [text]: 1 }, new Map([[text, new Set([text])]])]);
+      expect(await ask('echo', sent)).toEqual(sent);
+    },
+  );
+
   test('is not moved by a message that is invalid or past a limit', async () => {
     const kept = transfer(new Uint8Array(8));
     for (const [rest, text] of [
       [() => {}, 'a function'],
-      ['\ud800'.repeat(40_000), 'surrogate'],
       [Array(1_025).fill(new Float32Array(2 ** 18)), `more than ${2 ** 30}`],
       [Array(2_000).fill('x'.repeat(2 ** 20)), `more than ${2 ** 30}`],
       [Array(2 ** 12).fill(new Uint8Array(2 ** 14)), `more than ${2 ** 26}`],
