@@ -27,6 +27,7 @@ interface Scene {
   readonly ask: (ms: number, timeoutMs?: number) => Promise<string>;
   /** The ids of the messages that a handler has begun. */
   readonly begun: Set<number>;
+  readonly warnings: readonly string[];
 }
 
 interface Load {
@@ -75,15 +76,13 @@ async function run(options: PoolOptions, workload: (scene: Scene) => Promise<voi
     };
   });
   const modules = { 'test:worker': worker, 'test:sender': sender };
-  await simulateActors(
-    { seed: 1, nodes: ['a', 'b', 'c'], log: silentLog, modules },
-    async (system, { sleep }) => {
-      const pool: Scene['pool'] = await system.pool('pool', 'test:worker', { nodes: ['a'], ...options });
-      const ask: Scene['ask'] = (ms, timeoutMs = 5_000) =>
-        outcomeOf(pool.ask(['work', -1, ms], { timeoutMs }));
-      await workload({ system, pool, sleep, ask, begun });
-    },
-  );
+  const warnings: string[] = [];
+  const log = { ...silentLog, warn: (line: string) => void warnings.push(line) };
+  await simulateActors({ seed: 1, nodes: ['a', 'b', 'c'], log, modules }, async (system, { sleep }) => {
+    const pool: Scene['pool'] = await system.pool('pool', 'test:worker', { nodes: ['a'], ...options });
+    const ask: Scene['ask'] = (ms, timeoutMs = 5_000) => outcomeOf(pool.ask(['work', -1, ms], { timeoutMs }));
+    await workload({ system, pool, sleep, ask, begun, warnings });
+  });
 }
 
 test.each<[string, Load]>([
@@ -160,14 +159,14 @@ test.each([
 
 test('an ask that is late only because it has waited begins the overload', () =>
   run({}, async ({ pool, ask }) => {
-    const before = [ask(2_000), ask(2_000, 3_000)];
-    const refused = pool.ask(['work', 0, 2_000]).catch((error: unknown) => error);
-    const last = ask(10);
+    const before = [ask(2_600), ask(2_600)];
+    const refused = pool.ask(['work', 0, 2_000], { timeoutMs: 5_400 }).catch((error: unknown) => error);
+    const last = ask(10, 6_000);
     expect(await Promise.all([...before, last])).toEqual(['answered', 'ERR_ASK_TIMEOUT', 'answered']);
     expect(await refused).toMatchObject({
       code: 'ERR_OVERLOADED',
-      message: expect.stringContaining('the pool is overloaded, and after 4000 ms in its queue'),
-      details: { address: 'app/pool', timeoutMs: 5_000 },
+      message: expect.stringContaining('the pool is overloaded, and after 5200 ms in its queue'),
+      details: { address: 'app/pool', timeoutMs: 5_400 },
     });
   }));
 
@@ -180,5 +179,60 @@ test.each([
     const [, expired, last] = [ask(500), ask(10, 100), ask(10, timeoutMs)];
     expect(await Promise.all([expired, last])).toEqual(['ERR_OVERLOADED', outcome]);
     await expectBatchToFit(scene);
+  }),
+);
+
+test('an ask that misses a short timeout costs the asks with more time no answer', () =>
+  run({}, async ({ ask }) => {
+    const batch = [ask(2_000), ask(10, 100), ask(1_500), ...Array.from({ length: 10 }, () => ask(100))];
+    expect(count(await Promise.all(batch), 'answered')).toBe(12);
+  }));
+
+/** Sends messages of 100 ms. @param patienceOf after how long the caller of a message aborts it, if it does */
+async function withSignals(
+  { system, sleep }: Scene,
+  load: { readonly from?: string; readonly calls: number; readonly everyMs: number },
+  patienceOf: (id: number) => number | undefined,
+): Promise<string[]> {
+  const { from = 'app', calls, everyMs } = load;
+  await system.spawn(`${from}/sender`, 'test:sender');
+  const pool = senders.get(from)?.actor('app/pool') as Scene['pool'];
+  const asks = [];
+  for (let id = 0; id < calls; id++) {
+    const [aborting, patienceMs] = [new AbortController(), patienceOf(id)];
+    if (patienceMs !== undefined) void sleep(patienceMs).then(() => aborting.abort());
+    asks.push(outcomeOf(pool.ask(['work', id, 100], { signal: aborting.signal, timeoutMs: 600_000 })));
+    if (everyMs > 0) await sleep(everyMs);
+  }
+  return Promise.all(asks);
+}
+
+test.each([
+  ['at one age', 'app', () => 1_000],
+  ['at any age', 'app', (id: number) => 300 + ((id * 7_919) % 1_500)],
+  ['on another node', 'c', () => 1_000],
+])(
+  'a pool warns once, and refuses nothing, if its callers keep giving up by signal %s',
+  (_, from, patienceOf) =>
+    run({}, async (scene) => {
+      const outcomes = await withSignals(scene, { from, calls: 300, everyMs: 66 }, patienceOf);
+      expect(count(outcomes, 'ERR_OVERLOADED')).toBe(0);
+      expect(scene.warnings).toEqual([
+        expect.stringMatching(/pool app\/pool .*timeoutMs.*mailbox\.capacity/),
+      ]);
+    }),
+);
+
+test.each([
+  ['now and then in a long queue', { everyMs: 0 }, (id: number) => (id % 10 === 0 ? id * 50 : undefined)],
+  ['all at once', { everyMs: 0 }, () => 5_000],
+  ['all at once on another node', { everyMs: 0, from: 'c' }, () => 5_000],
+  ['without having waited', { everyMs: 110 }, () => 50],
+])('a pool does not warn of callers that give up %s', (_, load, patienceOf) =>
+  run({}, async (scene) => {
+    const outcomes = await withSignals(scene, { ...load, calls: 300 }, patienceOf);
+    await scene.ask(0, 600_000);
+    expect(count(outcomes, 'answered')).toBeLessThan(280);
+    expect([count(outcomes, 'ERR_OVERLOADED'), scene.warnings]).toEqual([0, []]);
   }),
 );
