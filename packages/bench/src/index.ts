@@ -3,6 +3,7 @@
 export { readFaults, requireSurvivable } from './conditions/faults/faults.ts';
 export type { Fault, Scene, Struck } from './conditions/faults/scene.ts';
 export type {
+  AmongFailed,
   BenchResult,
   ClientFigures,
   ConflictCounts,

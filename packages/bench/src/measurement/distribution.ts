@@ -1,23 +1,27 @@
 /** Outages in a few figures, and their distribution as text. */
-import { LatencyHistogram } from './histogram.ts';
 
-/** Milliseconds; null where nothing was measured. */
-export interface OutageSummary {
+import { LatencyHistogram } from './histogram.ts';
+import { storedLatencies } from './latencies.ts';
+import type { AmongFailed } from './result.ts';
+
+/** Milliseconds; null where nothing was measured, or where a figure includes a trial that failed. */
+export interface OutageSummary extends AmongFailed<'median' | 'p99' | 'max' | 'mean'> {
   readonly median: number | null;
   readonly p99: number | null;
   readonly max: number | null;
   readonly mean: number | null;
 }
 
+/** @param outagesMs with `failedMs` for a trial that could not be completed */
 export function summaryOf(outagesMs: readonly number[]): OutageSummary {
   const histogram = new LatencyHistogram();
   for (const outageMs of outagesMs) histogram.record(outageMs);
-  return {
+  return storedLatencies({
     median: histogram.percentileMs(50),
     p99: histogram.percentileMs(99),
     max: histogram.percentileMs(100),
     mean: outagesMs.length === 0 ? null : outagesMs.reduce((sum, one) => sum + one, 0) / outagesMs.length,
-  };
+  });
 }
 
 /**

@@ -10,6 +10,7 @@
 
 import { invariant } from '@quorate/core';
 import { LatencyHistogram } from './histogram.ts';
+import { failedMs } from './latencies.ts';
 import type { Meter, Outcome } from './load/workload.ts';
 import { Period } from './period.ts';
 import type {
@@ -25,6 +26,9 @@ import { type Silence, SilenceLog } from './silences.ts';
 const sliceMs = 100;
 const slicesPerSecond = 10;
 
+/** How the injection of faults divides a load into periods. */
+export type PeriodMeter = Pick<LoadMeter, 'endCalm' | 'beginPeriod'>;
+
 export interface MeteredLoad {
   readonly durationMs: number;
   readonly operations: OperationCounts;
@@ -35,10 +39,30 @@ export interface MeteredLoad {
   readonly timeline: readonly TimelineSecond[];
   readonly slices: readonly TimelineSlice[];
   readonly hasWrites: boolean;
+  /** The load until {@link LoadMeter.endCalm}; undefined if that was never called. */
+  readonly calm: FiguresDuring | undefined;
+  /**
+   * The median write of the calm time, or the median read in a load without writes. If there is no such figure, it is
+   * the median until the end of the first second that has one.
+   */
+  readonly usualLatencyMs: number | undefined;
   /** In the order in which they began. */
   readonly periods: readonly FiguresDuring[];
   /** The gaps between writes, because a lease answers reads without a quorum. In a load without writes, between reads. */
   readonly silences: readonly Silence[];
+}
+
+/** What is measured of reads and of writes separately. */
+class OperationKind {
+  readonly latency = new LatencyHistogram();
+  readonly silences = new SilenceLog();
+  usualMs: number | undefined;
+
+  /** Takes the median so far for the usual latency, if there is one. */
+  noteUsual(): void {
+    const medianMs = this.latency.percentileMs(50);
+    if (medianMs !== null && medianMs !== failedMs) this.usualMs = medianMs;
+  }
 }
 
 export class LoadMeter implements Meter {
@@ -48,10 +72,11 @@ export class LoadMeter implements Meter {
   readonly #whole = new LatencyHistogram();
   readonly #slices: TimelineSlice[] = [];
   readonly #timeline: TimelineSecond[] = [];
-  readonly #reads = { latency: new LatencyHistogram(), silences: new SilenceLog() };
-  readonly #writes = { latency: new LatencyHistogram(), silences: new SilenceLog() };
+  readonly #reads = new OperationKind();
+  readonly #writes = new OperationKind();
   readonly #periods: Period[] = [];
-  #hasWrites = false;
+  #calm: FiguresDuring | undefined;
+  #unsent = 0;
   #beganMs = Number.POSITIVE_INFINITY;
   #sliceEndsMs = Number.POSITIVE_INFINITY;
   #lastOkMs = 0;
@@ -75,6 +100,26 @@ export class LoadMeter implements Meter {
     this.#sliceEndsMs = nowMs + sliceMs;
   }
 
+  /**
+   * Keeps the figures so far as those of the time before the first fault. Operations that are still in flight do not
+   * belong to it, since the fault can delay them. Only the first call counts.
+   */
+  endCalm(nowMs: number): void {
+    if (this.#calm !== undefined || this.#hasEnded) return;
+    this.#recordAlike();
+    const latency = new LatencyHistogram();
+    for (const kind of [this.#reads, this.#writes]) {
+      latency.add(kind.latency);
+      kind.noteUsual();
+    }
+    const { ok } = this.#counts;
+    this.#calm = {
+      operations: { ...this.#counts },
+      throughputPerSecond: ok && (1_000 * ok) / (nowMs - this.#beganMs),
+      ...latency.briefSummary(),
+    };
+  }
+
   /** Also measures the time from now on by itself, at most until the load ends. */
   beginPeriod(nowMs: number): Pick<Period, 'end'> {
     const period = new Period(nowMs);
@@ -94,7 +139,9 @@ export class LoadMeter implements Meter {
     while (endedMs >= this.#sliceEndsMs) this.#closeSlice();
     this.#recordAlike();
     if (outcome !== 'ok') {
-      this.#hasWrites ||= !isRead;
+      this.#slice.record(failedMs);
+      if (Number.isFinite(sentMs)) (isRead ? this.#reads : this.#writes).latency.record(failedMs);
+      else this.#unsent += 1;
       for (const { silences } of [this.#reads, this.#writes]) silences.waited(Number.POSITIVE_INFINITY);
       this.#counts[outcome] += 1;
       for (const period of this.#periods) period.record(outcome, startedMs, endedMs, 1);
@@ -115,6 +162,11 @@ export class LoadMeter implements Meter {
     const isSliceOpen = nowMs > this.#sliceEndsMs - sliceMs;
     if (isSliceOpen) this.#closeSlice();
     if (this.#slices.length % slicesPerSecond !== 0) this.#closeSecond();
+    // What has ended at the very end of the last slice belongs to no slice, but still to the whole.
+    this.#whole.add(this.#slice);
+    this.#shareOutUnsent();
+    const hasWrites = this.#writes.latency.total > 0;
+    const watched = hasWrites ? this.#writes : this.#reads;
     this.#hasEnded = true;
     for (const period of this.#periods) period.end(nowMs);
     return {
@@ -126,10 +178,22 @@ export class LoadMeter implements Meter {
       latencyPercentiles: this.#whole.distribution(),
       timeline: this.#timeline,
       slices: this.#slices,
-      hasWrites: this.#hasWrites,
+      hasWrites,
+      calm: this.#calm,
+      usualLatencyMs: watched.usualMs,
       periods: this.#periods.map((period) => period.figures()),
-      silences: (this.#hasWrites ? this.#writes : this.#reads).silences.end(nowMs - this.#beganMs),
+      silences: watched.silences.end(nowMs - this.#beganMs),
     };
+  }
+
+  /** Operations that were never sent count as reads and writes in the proportion of the others. */
+  #shareOutUnsent(): void {
+    const [reads, writes] = [this.#reads.latency, this.#writes.latency];
+    const sent = reads.total + writes.total;
+    if (sent === 0) return;
+    const unsentReads = Math.round((this.#unsent * reads.total) / sent);
+    reads.record(failedMs, unsentReads);
+    writes.record(failedMs, this.#unsent - unsentReads);
   }
 
   #recordAlike(): void {
@@ -144,7 +208,6 @@ export class LoadMeter implements Meter {
       this.#writes.silences.waited(endedMs - sentMs);
     }
     if (this.#alikeReads < this.#alike) {
-      this.#hasWrites = true;
       this.#writes.latency.record(latencyMs, this.#alike - this.#alikeReads);
       this.#writes.silences.acknowledged(sentMs, endedMs);
     }
@@ -167,9 +230,10 @@ export class LoadMeter implements Meter {
     this.#timeline.push({ second: this.#timeline.length, ...ended(this.#second) });
     this.#whole.add(this.#second);
     this.#second.reset();
+    for (const kind of [this.#reads, this.#writes]) if (kind.usualMs === undefined) kind.noteUsual();
   }
 }
 
-function ended(histogram: LatencyHistogram): Pick<TimelineSecond, 'ok' | 'p50Ms' | 'p99Ms'> {
-  return { ok: histogram.count, p50Ms: histogram.percentileMs(50), p99Ms: histogram.percentileMs(99) };
+function ended(histogram: LatencyHistogram): Omit<TimelineSecond, 'second'> {
+  return { ok: histogram.count, ...histogram.briefSummary() };
 }

@@ -5,7 +5,7 @@
  * of the result.
  */
 import type { Clock } from '@quorate/core';
-import { LoadMeter, type MeteredLoad } from './load-meter.ts';
+import { LoadMeter, type MeteredLoad, type PeriodMeter } from './load-meter.ts';
 import type { RunResult } from './result.ts';
 
 /** Enough for V8 to optimize the code under many calls. Under few it takes some 20 s. */
@@ -26,7 +26,7 @@ export async function measureLoad(options: {
   /** Called when counting starts, with the moment from which every time in the result counts. `finish` ends the load early. */
   readonly onBegin?: (
     beganMs: number,
-    meter: Pick<LoadMeter, 'acknowledged' | 'beginPeriod'>,
+    meter: Pick<LoadMeter, 'acknowledged'> & PeriodMeter,
     finish: () => void,
   ) => void;
 }): Promise<MeasuredLoad> {

@@ -5,14 +5,14 @@ import type { StruckFault } from './result.ts';
 import { type FaultRecord, type Outage, observedOutage, type RunResult } from './result.ts';
 import { firstAckAfterMs, type Silence, silenceMsMin } from './silences.ts';
 
-/** A gap is an outage if it lasts this long, and this many times as long as the median operation. */
+/** A gap is an outage if it lasts this long, and this many times as long as usual. */
 export const outageMin = { ms: 50, medians: 5 };
 /** Right after a fault the cause is known, so a gap only has to be this many times as long as usual. */
 const factorAfterFault = 2;
 
 /** The outages of a cluster into which the bench has injected no fault. */
 export function observedOutages(load: MeteredLoad): FaultRecord[] {
-  return longStalls(load.silences, medianMs(load), load.durationMs).map(({ fromMs, toMs }) => ({
+  return longStalls(load.silences, load.usualLatencyMs ?? 0, load.durationMs).map(({ fromMs, toMs }) => ({
     kind: observedOutage,
     target: 'of the service',
     atMs: fromMs,
@@ -27,14 +27,8 @@ export function observedOutages(load: MeteredLoad): FaultRecord[] {
  */
 export function withOutages(struck: readonly StruckFault[], load: MeteredLoad, leaseMs = 0): FaultRecord[] {
   const { silences, durationMs } = load;
-  const calmUntilMs = struck[0]?.atMs ?? 0;
-  const calmGapMs = silences.reduce(
-    (longest, { fromMs, toMs = durationMs }) =>
-      toMs <= calmUntilMs ? Math.max(longest, toMs - fromMs) : longest,
-    silenceMsMin,
-  );
-  // The median alone would hide outages, since it includes the time that operations spend in a queue.
-  const usualMs = Math.min(medianMs(load), calmGapMs);
+  const calmGapMs = longestCalmGapMs(struck, load);
+  const usualMs = usualPauseMs(struck, load);
   const isUnusual = (silence: Silence): boolean =>
     stalledMs(silence, durationMs) >= factorAfterFault * usualMs ||
     (silence.toMs ?? durationMs) - silence.fromMs >= factorAfterFault * calmGapMs;
@@ -53,6 +47,20 @@ export function withOutages(struck: readonly StruckFault[], load: MeteredLoad, l
     ];
     return { ...fault, firstAckAfterMs: firstMs, outages };
   });
+}
+
+/** It is measured before the first fault, because a long fault would otherwise make its own pauses look usual. */
+export function usualPauseMs(struck: readonly StruckFault[], load: MeteredLoad): number {
+  // The median alone would hide outages, since it includes the time that operations spend in a queue.
+  return Math.min(load.usualLatencyMs ?? Number.POSITIVE_INFINITY, longestCalmGapMs(struck, load));
+}
+
+function longestCalmGapMs([first]: readonly StruckFault[], { silences, durationMs }: MeteredLoad): number {
+  return silences.reduce(
+    (longest, { fromMs, toMs = durationMs }) =>
+      toMs <= (first?.atMs ?? 0) ? Math.max(longest, toMs - fromMs) : longest,
+    silenceMsMin,
+  );
 }
 
 /** Results of earlier versions, and of `--config`, have only the outage that begins with the fault. */
@@ -96,8 +104,4 @@ function longStalls(silences: readonly Silence[], usualMs: number, untilMs: numb
 /** For how much of a silence an operation was waiting. */
 function stalledMs({ fromMs, toMs, waitedMs }: Silence, untilMs: number): number {
   return Math.min(Math.min(toMs ?? untilMs, untilMs) - fromMs, waitedMs);
-}
-
-function medianMs({ writeLatencyMs, latencyMs }: MeteredLoad): number {
-  return writeLatencyMs.p50 ?? latencyMs.p50 ?? 0;
 }

@@ -1,5 +1,7 @@
 /** Measures a part of a load, such as the time in which a fault lasts. */
+
 import { LatencyHistogram } from './histogram.ts';
+import { failedMs } from './latencies.ts';
 import type { Outcome } from './load/workload.ts';
 import type { FiguresDuring } from './result.ts';
 
@@ -24,7 +26,7 @@ export class Period {
     if (outcome === 'ok' && this.#includes(endedMs)) this.#acknowledged += times;
     if (!this.#includes(startedMs)) return;
     this.#counts[outcome] += times;
-    if (outcome === 'ok') this.#latency.record(endedMs - startedMs, times);
+    this.#latency.record(outcome === 'ok' ? endedMs - startedMs : failedMs, times);
   }
 
   figures(): FiguresDuring {
@@ -32,8 +34,7 @@ export class Period {
       operations: { ...this.#counts },
       throughputPerSecond:
         this.#acknowledged && (1_000 * this.#acknowledged) / (this.#untilMs - this.#fromMs),
-      p50Ms: this.#latency.percentileMs(50),
-      p99Ms: this.#latency.percentileMs(99),
+      ...this.#latency.briefSummary(),
     };
   }
 

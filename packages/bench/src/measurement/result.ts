@@ -16,8 +16,20 @@ export interface Machine {
   readonly platform: string;
 }
 
-/** Latency percentiles in milliseconds, to three significant digits. They are `null` if nothing was measured. */
-export interface LatencySummary {
+/** An operation that has failed, or whose outcome is unknown, counts as slower than all that have succeeded. */
+export interface AmongFailed<Name extends string> {
+  /**
+   * The fields that are `null` because they fall among such operations. Absent if there are none, and in results up to
+   * 0.7.0, whose percentiles cover only the operations that succeeded.
+   */
+  readonly amongFailed?: readonly Name[];
+}
+
+/**
+ * Latency percentiles in milliseconds, to three significant digits. They are `null` if nothing was measured, or if they
+ * fall among failed operations.
+ */
+export interface LatencySummary extends AmongFailed<'p50' | 'p90' | 'p99' | 'p999' | 'max'> {
   readonly p50: number | null;
   readonly p90: number | null;
   readonly p99: number | null;
@@ -75,7 +87,7 @@ export interface WriteAudit {
 }
 
 /** The operations that completed during one second of a run. The latencies are `null` if none succeeded. */
-export interface TimelineSecond {
+export interface TimelineSecond extends AmongFailed<'p50Ms' | 'p99Ms'> {
   /** The second of the run, counted from 0. */
   readonly second: number;
   readonly ok: number;
@@ -84,7 +96,7 @@ export interface TimelineSecond {
 }
 
 /** The operations that completed during a sub-second interval, short enough to show a failover. */
-export interface TimelineSlice {
+export interface TimelineSlice extends AmongFailed<'p50Ms' | 'p99Ms'> {
   /** The start of the slice, relative to the start of the run. It ends at the `atMs` of the next slice. */
   readonly atMs: number;
   readonly ok: number;
@@ -116,9 +128,12 @@ export interface FaultRecord {
   readonly during?: FiguresDuring | undefined;
 }
 
-/** The load while a fault lasted. The latencies are `null` if no operation succeeded. */
-export interface FiguresDuring {
-  /** The operations that started in that time, whenever they ended. The latencies are theirs. */
+/** The load while a fault lasted, or before the first one. The latencies are `null` if no operation succeeded. */
+export interface FiguresDuring extends AmongFailed<'p50Ms' | 'p99Ms'> {
+  /**
+   * The operations that started while the fault lasted, whenever they ended, or those that ended before the first
+   * fault. The latencies are theirs.
+   */
   readonly operations: OperationCounts;
   /** The rate of acknowledgements in that time. */
   readonly throughputPerSecond: number;
@@ -134,6 +149,10 @@ export interface ClientFigures {
   readonly latencyMs: LatencySummary;
   readonly readLatencyMs: LatencySummary;
   readonly writeLatencyMs: LatencySummary;
+  /** Absent if no fault was injected, and in results of earlier versions. */
+  readonly beforeFaults?: FiguresDuring;
+  /** One for each of the run's `faults`. Present together with `beforeFaults`. */
+  readonly duringFaults?: readonly FiguresDuring[];
 }
 
 /** An unusually long time without an acknowledged write. In a load without writes, reads count instead. */
@@ -253,10 +272,18 @@ export interface RunResult extends Measurement, Layout {
   readonly slowestSyncMs?: number;
   /** Absent in results of earlier versions, for `migration`, and if it could not be counted. */
   readonly cost?: OperationCost | undefined;
-  /** As many percentiles as the number of operations supports. Absent in results of earlier versions. */
+  /**
+   * As many percentiles as the number of operations supports, without those that fall among failed operations. Absent
+   * in results of earlier versions.
+   */
   readonly latencyPercentiles?: readonly LatencyPercentile[];
   readonly timeline: readonly TimelineSecond[];
   readonly faults: readonly FaultRecord[];
+  /**
+   * The load before the first fault, with the pause between acknowledgements that outages are judged against. Absent if
+   * no fault was injected, and in results of earlier versions.
+   */
+  readonly beforeFaults?: FiguresDuring & { readonly usualPauseMs: number };
   /** Whether the history was recorded. If so, every figure includes the cost of recording. */
   readonly recorded: boolean;
   /** The part of `cpuMicrosecondsPerOperation` that was spent on recording; absent without a history. */

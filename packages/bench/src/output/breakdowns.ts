@@ -1,8 +1,11 @@
 /** The tables that divide a run by fault, client, type of message or sender, for the terminal and the report. */
-import type { RunResult } from '../measurement/result.ts';
+
+import { latencyOf } from '../measurement/latencies.ts';
+import type { FiguresDuring, RunResult } from '../measurement/result.ts';
 import { groupedBy } from '../measurement/samples.ts';
 import { showCost, showCount, showMs } from '../platform/numbers.ts';
 import { medianOf, repeatKey } from '../runner/run/medians.ts';
+import { beforeFaultsName } from './figures.ts';
 
 type Runs = readonly RunResult[];
 
@@ -24,15 +27,13 @@ export function latencyBreakdowns(runs: Runs): Breakdown[] {
     ...breakdown(
       runs,
       { title: 'While each fault lasted', by: 'fault' },
-      ({ faults }) => faults.flatMap(({ kind, during }) => (during ? [[kind, during] as const] : [])),
-      (all) => ({
-        'ok/s': showCount(Math.round(medianOf(all, (one) => one.throughputPerSecond) ?? 0)),
-        'p50 ms': showMs(medianOf(all, (one) => one.p50Ms)),
-        'p99 ms': showMs(medianOf(all, (one) => one.p99Ms)),
-        errors: showCount(
-          all.reduce((sum, { operations }) => sum + operations.failed + operations.unknown, 0),
+      ({ beforeFaults, faults }) =>
+        periodsOf(
+          faults,
+          beforeFaults,
+          faults.map(({ during }) => during),
         ),
-      }),
+      periodCells,
     ),
     ...breakdown(
       runs,
@@ -40,11 +41,44 @@ export function latencyBreakdowns(runs: Runs): Breakdown[] {
       ({ clientsAt = [] }) => clientsAt.map((client) => [client.at, client] as const),
       (all) => ({
         ok: showCount(all.reduce((sum, { operations }) => sum + operations.ok, 0)),
-        'p50 ms': showMs(medianOf(all, (one) => one.latencyMs.p50)),
-        'p99 ms': showMs(medianOf(all, (one) => one.latencyMs.p99)),
+        'p50 ms': showMs(medianOf(all, (one) => latencyOf(one.latencyMs, 'p50'))),
+        'p99 ms': showMs(medianOf(all, (one) => latencyOf(one.latencyMs, 'p99'))),
       }),
     ),
+    ...breakdown(
+      runs,
+      { title: 'Each client while each fault lasted', by: 'client at, fault' },
+      ({ clientsAt = [], faults }) =>
+        clientsAt.flatMap(({ at, beforeFaults, duringFaults = [] }) =>
+          periodsOf(faults, beforeFaults, duringFaults).map(
+            ([name, period]) => [`${at}, ${name}`, period] as const,
+          ),
+        ),
+      periodCells,
+    ),
   ];
+}
+
+/** Results of earlier versions lack some periods, or all. */
+function periodsOf(
+  faults: RunResult['faults'],
+  before: FiguresDuring | undefined,
+  during: readonly (FiguresDuring | undefined)[],
+): (readonly [name: string, period: FiguresDuring])[] {
+  const named = [
+    [beforeFaultsName, before] as const,
+    ...faults.map(({ kind }, at) => [kind, during[at]] as const),
+  ];
+  return named.flatMap(([name, period]) => (period ? [[name, period] as const] : []));
+}
+
+function periodCells(all: readonly FiguresDuring[]): Record<string, string> {
+  return {
+    'ok/s': showCount(Math.round(medianOf(all, (one) => one.throughputPerSecond) ?? 0)),
+    'p50 ms': showMs(medianOf(all, (one) => latencyOf(one, 'p50Ms'))),
+    'p99 ms': showMs(medianOf(all, (one) => latencyOf(one, 'p99Ms'))),
+    errors: showCount(all.reduce((sum, { operations }) => sum + operations.failed + operations.unknown, 0)),
+  };
 }
 
 export function costBreakdowns(runs: Runs): Breakdown[] {

@@ -1,9 +1,11 @@
 /** Results as CSV (RFC 4180), with one row for each run or compared figure. Columns are added, never renamed. */
 
 import { printable } from '@quorate/core';
+import { failedMs, latencyOf } from '../measurement/latencies.ts';
 import { longestOutageMs } from '../measurement/outages.ts';
 import type { BenchResult, RunResult } from '../measurement/result.ts';
 import { simulatedNote } from '../measurement/settings-text.ts';
+import { failed } from '../platform/numbers.ts';
 import { workloadDefault } from '../workloads/kinds.ts';
 import type { Comparison } from './compare/comparison.ts';
 import { splitLatencies } from './figures.ts';
@@ -22,9 +24,17 @@ export function csvText(rows: readonly Readonly<Record<string, Cell>>[]): string
  * it splits a line at semicolons instead of commas, so the text after a semicolon can begin a cell too.
  */
 function csvCell(cell: Cell): string {
-  if (typeof cell !== 'string') return String(cell ?? '');
+  if (typeof cell !== 'string') return plain(cell);
   const text = printable(cell).replaceAll(/(?<=^|;)(?=[\s"]*[=+\-@])/g, "'");
   return /[",;]|^\s|\s$/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+function plain(cell: Cell): string {
+  return cell === failedMs ? failed : String(cell ?? '');
+}
+
+function listed(cells: readonly Cell[]): string {
+  return cells.map(plain).join(' ');
 }
 
 export function runsCsv({ runs, seed, commit, startedAt }: BenchResult): string {
@@ -42,6 +52,7 @@ export function runsCsv({ runs, seed, commit, startedAt }: BenchResult): string 
       spare_followers: run.spareFollowers,
       ...breakdownCells(run),
       hand_over: run.handOverWhenSlow,
+      ...beforeFaultsCells(run),
     })),
   );
 }
@@ -83,11 +94,11 @@ function figureCells(run: RunResult): Record<string, Cell> {
   return {
     ...run.operations,
     ok_per_second: run.throughputPerSecond,
-    p50_ms: latencyMs.p50,
-    p90_ms: latencyMs.p90,
-    p99_ms: latencyMs.p99,
-    p999_ms: latencyMs.p999,
-    max_ms: latencyMs.max,
+    p50_ms: latencyOf(latencyMs, 'p50'),
+    p90_ms: latencyOf(latencyMs, 'p90'),
+    p99_ms: latencyOf(latencyMs, 'p99'),
+    p999_ms: latencyOf(latencyMs, 'p999'),
+    max_ms: latencyOf(latencyMs, 'max'),
     cpu_us_per_op: run.cpuMicrosecondsPerOperation,
     messages_per_op: cost?.messages,
     bytes_per_op: cost?.bytes,
@@ -103,24 +114,32 @@ function figureCells(run: RunResult): Record<string, Cell> {
 function breakdownCells({ faults, clientsAt = [] }: RunResult): Record<string, Cell> {
   return {
     during_ok_per_second: faults.map(({ during }) => during?.throughputPerSecond).join(' '),
-    during_p50_ms: faults.map(({ during }) => during?.p50Ms).join(' '),
-    during_p99_ms: faults.map(({ during }) => during?.p99Ms).join(' '),
+    during_p50_ms: listed(faults.map(({ during }) => latencyOf(during, 'p50Ms'))),
+    during_p99_ms: listed(faults.map(({ during }) => latencyOf(during, 'p99Ms'))),
     clients_at: clientsAt.map(({ at }) => at).join(' '),
-    clients_p50_ms: clientsAt.map(({ latencyMs }) => latencyMs.p50).join(' '),
-    clients_p99_ms: clientsAt.map(({ latencyMs }) => latencyMs.p99).join(' '),
+    clients_p50_ms: listed(clientsAt.map(({ latencyMs }) => latencyOf(latencyMs, 'p50'))),
+    clients_p99_ms: listed(clientsAt.map(({ latencyMs }) => latencyOf(latencyMs, 'p99'))),
+  };
+}
+
+function beforeFaultsCells({ beforeFaults }: RunResult): Record<string, Cell> {
+  return {
+    before_ok_per_second: beforeFaults?.throughputPerSecond,
+    before_p50_ms: latencyOf(beforeFaults, 'p50Ms'),
+    before_p99_ms: latencyOf(beforeFaults, 'p99Ms'),
   };
 }
 
 export function comparisonCsv({ pairs, caveats }: Comparison): string {
   return csvText(
     pairs.flatMap((pair) =>
-      pair.figures.map(({ figure, a, b, ratio, interval, p, change }) => ({
+      pair.figures.map(({ figure, ratio, interval, p, change, ...sides }) => ({
         pair: pair.name,
         figure,
         runs_a: pair.a.runs,
         runs_b: pair.b.runs,
-        a,
-        b,
+        a: latencyOf(sides, 'a'),
+        b: latencyOf(sides, 'b'),
         ratio,
         ratio_low: interval?.[0],
         ratio_high: interval?.[1],

@@ -2,6 +2,7 @@
 
 import { slowKindOf } from '../conditions/faults/slow-faults.ts';
 import type { Account } from '../measurement/account.ts';
+import { failedMs, latencyOf } from '../measurement/latencies.ts';
 import { textBytesMin } from '../measurement/load/register-command.ts';
 import { blindSpotMs, isOfDisk, longestOutageMs, outagesOf } from '../measurement/outages.ts';
 import type {
@@ -71,6 +72,14 @@ export function showRepeats(runs: readonly Variant[]): string[] {
 
 export function showAudit({ acknowledged, lost, doubled }: WriteAudit): string {
   return `${showCount(acknowledged)} writes acknowledged: ${lost} lost, ${doubled} doubled`;
+}
+
+/** The name of the row that each table of faults begins with. */
+export const beforeFaultsName = 'before the first fault';
+
+/** What the outages of a run were judged against. */
+export function showUsualPause(usualPauseMs: number): string {
+  return `usual pause ${showMs(usualPauseMs)} ms`;
 }
 
 /** `leader-kill b at 4.0 s: 287 ms`. */
@@ -160,14 +169,14 @@ export type SplitLatency = Pick<RunResult, 'readLatencyMs' | 'writeLatencyMs'>;
 
 /** Reads and writes take different paths, so the median of their mix describes neither. */
 export function isMixed({ readLatencyMs, writeLatencyMs }: SplitLatency): boolean {
-  return typeof readLatencyMs?.p50 === 'number' && typeof writeLatencyMs?.p50 === 'number';
+  return latencyOf(readLatencyMs, 'p50') !== null && latencyOf(writeLatencyMs, 'p50') !== null;
 }
 
 /** The figures that are shown for a mixed load, such as `write p50`. */
 export const splitLatencies = (['write', 'read'] as const).flatMap((kind) =>
   (['p50', 'p99'] as const).map((percentile) => ({
     name: `${kind} ${percentile}`,
-    of: (row: SplitLatency) => row[`${kind}LatencyMs`]?.[percentile] ?? null,
+    of: (row: SplitLatency) => latencyOf(row[`${kind}LatencyMs`], percentile),
   })),
 );
 
@@ -219,12 +228,17 @@ function conflictLines(conflicts: ConflictCounts | undefined): string[] {
 function migrationLines(migration: MigrationRecord | undefined): string[] {
   if (migration === undefined) return [];
   const { total, toNewNode, toOtherNodes } = migration.copies;
-  const [calm, moving] = [migration.calmLatencyMs.p99, migration.movingLatencyMs.p99];
-  const ratio = calm && moving ? `: ${(moving / calm).toFixed(2)} times` : '';
+  const [calm, moving] = [
+    latencyOf(migration.calmLatencyMs, 'p99'),
+    latencyOf(migration.movingLatencyMs, 'p99'),
+  ];
+  const ratio =
+    calm && moving && Number.isFinite(calm + moving) ? `: ${(moving / calm).toFixed(2)} times` : '';
+  const shown = (ms: number | null): string => (ms === failedMs ? showMs(ms) : `${showMs(ms)} ms`);
   return [
     `the new node took ${toNewNode} of ${total} copies (${showShare(toNewNode / total)}) in ${showMs(migration.tookMs)} ms`,
     toOtherNodes === 0 ? 'no other copy moved' : `${toOtherNodes} moved to other nodes`,
-    `p99 ${showMs(calm)} ms before, ${showMs(moving)} ms during the move${ratio}`,
+    `p99 ${shown(calm)} before, ${shown(moving)} during the move${ratio}`,
   ];
 }
 

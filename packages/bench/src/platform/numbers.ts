@@ -3,14 +3,18 @@
 /** Shown where nothing was measured. */
 export const absent = '–';
 
+/** Shown for a percentile that falls among operations that have not succeeded. */
+export const failed = 'failed';
+
 /** 1234567 as `1,234,567`; below ten with one decimal. */
 export function showCount(value: number): string {
   const digits = value < 10 && !Number.isInteger(value) ? 1 : 0;
   return value.toLocaleString('en-US', { maximumFractionDigits: digits });
 }
 
-/** Three significant digits and no more than microseconds: `0.352`, `4.70`, `12.3`, `1,204`. */
+/** Three significant digits and no more than microseconds: `0.352`, `4.70`, `12.3`, `1,204`. An infinite latency is that of a failed operation. */
 export function showMs(milliseconds: number | null): string {
+  if (milliseconds === Number.POSITIVE_INFINITY) return failed;
   return milliseconds === null ? absent : showThreeDigits(milliseconds);
 }
 

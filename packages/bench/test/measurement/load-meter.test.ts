@@ -24,14 +24,15 @@ test('what ended before the beginning or after the end is not counted', () => {
   expect(load.durationMs).toBe(500);
 });
 
-test('outcomes are counted apart, and only what went well has a latency', () => {
+test('outcomes are counted apart, and what did not succeed ranks above the rest', () => {
   const { meter, ok } = begun();
   ok(10, 5);
   meter.record('failed', 1_000, 1_020);
   meter.record('unknown', 1_000, 1_030);
   const load = meter.end(1_100);
   expect(load.operations).toEqual({ ok: 1, failed: 1, unknown: 1 });
-  expect(load.latencyMs.max).toBe(5);
+  expect(load.latencyPercentiles).toEqual([1, 10, 25].map((percentile) => ({ percentile, ms: 5 })));
+  expect(load.latencyMs).toMatchObject({ p50: null, amongFailed: ['p50', 'p90', 'p99', 'p999', 'max'] });
 });
 
 test('slices of a tenth of a second and seconds hold what ended in them, the empty ones too', () => {
@@ -90,7 +91,7 @@ test('operations that began and ended together are each counted, between others 
   const load = meter.end(1_060);
   expect(load.operations).toEqual({ ok: 7, failed: 1, unknown: 0 });
   expect(load.slices).toMatchObject([{ ok: 7, p50Ms: 5 }]);
-  expect(load.latencyMs).toMatchObject({ p50: 5, max: 5 });
+  expect(load.latencyMs).toMatchObject({ p50: 5, amongFailed: ['p90', 'p99', 'p999', 'max'] });
 });
 
 const cases = [

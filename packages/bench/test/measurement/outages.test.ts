@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LoadMeter } from '../../src/measurement/load-meter.ts';
-import { withOutages } from '../../src/measurement/outages.ts';
+import { observedOutages, withOutages } from '../../src/measurement/outages.ts';
 import { compareResults, longestGapMs } from '../../src/output/compare/comparison.ts';
 import { runsCsv } from '../../src/output/csv.ts';
 import { renderReport } from '../../src/output/report/page.ts';
@@ -32,6 +32,25 @@ test('a short gap counts right after the fault, also beside a longer one before 
 
 test('a long queue in the client does not hide an outage', () => {
   expect(faultsOf(written(20, { 1500: 200 }, 900))[0]?.outages).toEqual([{ atMs: 1_500, durationMs: 200 }]);
+});
+
+test.each([500, 8_000])('a slowdown of %i ms is judged against the time before it', (lastsMs) => {
+  const meter = new LoadMeter();
+  meter.begin(0);
+  // An open loop at a low rate pauses for longer than a write takes. The fault delays each write to 150 ms.
+  for (let sentMs = 0; sentMs < 400; sentMs += 100) meter.record('ok', sentMs, sentMs + 2);
+  meter.endCalm(399);
+  for (let sentMs = 400; sentMs < 400 + lastsMs; sentMs += 20) meter.record('ok', sentMs - 60, sentMs + 90);
+  const struck = [{ kind: 'slow-links', target: 'a', atMs: 310, healedAtMs: null }];
+  expect(withOutages(struck, meter.end(490 + lastsMs))[0]?.outages).toEqual([{ atMs: 310, durationMs: 180 }]);
+});
+
+test('a stall of a running cluster is an outage even if most operations have waited in it', () => {
+  const meter = new LoadMeter();
+  meter.begin(0);
+  for (let dueMs = 0; dueMs < 10_000; dueMs += 10)
+    meter.record('ok', dueMs, dueMs < 2_000 ? dueMs + 2 : 10_000);
+  expect(observedOutages(meter.end(10_000))).toMatchObject([{ atMs: 1_992, healedAtMs: 10_000 }]);
 });
 
 test('a gap that begins just before the next fault belongs to that fault only', () => {

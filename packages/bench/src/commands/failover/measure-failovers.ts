@@ -8,6 +8,7 @@ import { algorithmName } from '../../conditions/algorithm-names.ts';
 import { hasSpareFollowers } from '../../conditions/variants/spare-followers.ts';
 import { type AccountedLoad, accountOf } from '../../measurement/account.ts';
 import { summaryOf } from '../../measurement/distribution.ts';
+import { failedMs } from '../../measurement/latencies.ts';
 import { inOrderOfRound } from '../../measurement/samples.ts';
 import type { OnProgress } from '../../platform/progress.ts';
 import {
@@ -128,7 +129,10 @@ function seriesOf(
     measure: kind.measure,
     trialsWanted: options.trials,
     trials,
-    outageMs: summaryOf(trials.map((trial) => outageOf(trial, kind.measure))),
+    outageMs: summaryOf([
+      ...trials.map((trial) => outageOf(trial, kind.measure)),
+      ...(failure === undefined ? [] : [failedMs]),
+    ]),
     calmGapMs: summaryOf(trials.map(({ calmGapMs }) => calmGapMs)),
     ...(failure === undefined ? {} : { failure }),
     ...accountOf(rounds, options.verify),

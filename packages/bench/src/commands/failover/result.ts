@@ -2,6 +2,7 @@
 
 import { type Account, faultOf } from '../../measurement/account.ts';
 import { distributionLines, type OutageSummary } from '../../measurement/distribution.ts';
+import { latencyOf } from '../../measurement/latencies.ts';
 import type { ResultContext } from '../../measurement/result.ts';
 import { noiseStatements } from '../../output/compare/noise.ts';
 import { accountLines } from '../../output/figures.ts';
@@ -90,10 +91,10 @@ const trialsColumn: Column<FailoverSeries> = figure('trials', ({ trials }) => sh
 
 const outageColumns: readonly Column<FailoverSeries>[] = [
   label('measured', ({ measure }) => measures[measure]),
-  figure('median\nms', ({ outageMs }) => showMs(outageMs.median)),
-  figure('p99\nms', ({ outageMs }) => showMs(outageMs.p99)),
-  figure('max\nms', ({ outageMs }) => showMs(outageMs.max)),
-  figure('mean\nms', ({ outageMs }) => showMs(outageMs.mean)),
+  figure('median\nms', ({ outageMs }) => showMs(latencyOf(outageMs, 'median'))),
+  figure('p99\nms', ({ outageMs }) => showMs(latencyOf(outageMs, 'p99'))),
+  figure('max\nms', ({ outageMs }) => showMs(latencyOf(outageMs, 'max'))),
+  figure('mean\nms', ({ outageMs }) => showMs(latencyOf(outageMs, 'mean'))),
 ];
 
 const auditColumn: Column<FailoverSeries> = label('lost, doubled', ({ audit }) =>

@@ -1,5 +1,6 @@
 /** The result of `peers`: its shape in `--json` (fields are added, never renamed), and its tables. */
 
+import { latencyOf } from '../../measurement/latencies.ts';
 import type { ResultContext, RunResult, WriteAudit } from '../../measurement/result.ts';
 import { noiseStatements } from '../../output/compare/noise.ts';
 import { isMixed, notesOf, showOperations, showProperty, showVerdict } from '../../output/figures.ts';
@@ -90,14 +91,14 @@ function tableOf(rows: readonly PeerRow[]): string {
     [systemColumn, clientsColumn],
     [
       measured('ok/s', ({ throughputPerSecond }) => showCount(Math.round(throughputPerSecond))),
-      measured('p50\nms', ({ latencyMs }) => showMs(latencyMs.p50)),
-      measured('p99\nms', ({ latencyMs }) => showMs(latencyMs.p99)),
+      measured('p50\nms', ({ latencyMs }) => showMs(latencyOf(latencyMs, 'p50'))),
+      measured('p99\nms', ({ latencyMs }) => showMs(latencyOf(latencyMs, 'p99'))),
       ...(rows.some((row) => 'cold' in row)
         ? [
             measured('cold\nok/s', ({ cold }) =>
               cold ? showCount(Math.round(cold.throughputPerSecond)) : absent,
             ),
-            measured('cold\np50 ms', ({ cold }) => showMs(cold?.latencyMs.p50 ?? null)),
+            measured('cold\np50 ms', ({ cold }) => showMs(latencyOf(cold?.latencyMs, 'p50'))),
           ]
         : []),
       label(showProperty(rows), (row) => ('verified' in row ? showVerdict(row.verified) : 'not measured')),

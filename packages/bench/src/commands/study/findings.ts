@@ -40,14 +40,17 @@ export function studyTables(result: BenchResult, { pairs, method }: Comparison):
 
 function tableOf({ name, figures }: ComparedPair): string {
   const percent = (ratio: number): string => showChange(ratio).replace(/^[+-].*/, '$& %');
-  const rows = figures.map(({ figure, a, b, ratio, interval, change }) => [
-    figureNames[figure],
-    showFigure(figure, a),
-    showFigure(figure, b),
-    ratio === null ? absent : percent(ratio),
-    interval?.map(percent).join(' to ') ?? absent,
-    /^(better|worse|higher|lower)$/.test(change) ? `**${change}**` : change,
-  ]);
+  const rows = figures.map((compared) => {
+    const { figure, ratio, interval, change } = compared;
+    return [
+      figureNames[figure],
+      showFigure(compared, 'a'),
+      showFigure(compared, 'b'),
+      ratio === null ? absent : percent(ratio),
+      interval?.map(percent).join(' to ') ?? absent,
+      /^(better|worse|higher|lower)$/.test(change) ? `**${change}**` : change,
+    ];
+  });
   const head = [name, 'Raft', 'Multi-Paxos', 'Change', '95 % interval', 'Multi-Paxos is'];
   const alignment = ['---', '--:', '--:', '--:', '--:', '---'];
   return [head, alignment, ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');

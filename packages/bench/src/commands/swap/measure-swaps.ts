@@ -6,6 +6,7 @@ import { algorithmName } from '../../conditions/algorithm-names.ts';
 import { hasSpareFollowers } from '../../conditions/variants/spare-followers.ts';
 import { accountOf } from '../../measurement/account.ts';
 import { summaryOf } from '../../measurement/distribution.ts';
+import { failedMs } from '../../measurement/latencies.ts';
 import { awaitWhole } from '../../measurement/wholeness.ts';
 import type { OnProgress } from '../../platform/progress.ts';
 import {
@@ -33,10 +34,11 @@ export async function measureSwaps(options: SwapOptions, onProgress: OnProgress)
   const { algorithms, heartbeatMs, electionTimeoutMs, workload, seed, verify } = options;
   const random = seededRandom(seed).fork('swaps');
   const swaps: Swap[] = [];
+  const nextAlgorithm = (): string => algorithms[(swaps.length + 1) % 2] as string;
   const swapAll = async (loaded: LoadedCluster): Promise<string | undefined> => {
     try {
       while (swaps.length < options.swaps) {
-        const to = algorithms[(swaps.length + 1) % 2] as string;
+        const to = nextAlgorithm();
         onProgress(
           swaps.length / options.swaps,
           `to ${algorithmName(to)}: ${swaps.length} of ${options.swaps} swaps`,
@@ -53,13 +55,15 @@ export async function measureSwaps(options: SwapOptions, onProgress: OnProgress)
   };
   const spareFollowers = hasSpareFollowers(algorithms[0], options);
   const load = await underAuditedLoad(options, { algorithm: algorithms[0], spareFollowers }, swapAll);
+  const failed = load.value === undefined ? [] : [{ to: algorithmName(nextAlgorithm()), stallMs: failedMs }];
+  const attempts = [...swaps, ...failed];
   const stallsTo = (algorithm: string): number[] =>
-    swaps.flatMap(({ to, stallMs }) => (to === algorithm ? stallMs : []));
+    attempts.flatMap(({ to, stallMs }) => (to === algorithm ? stallMs : []));
   return {
     workload,
     swapsWanted: options.swaps,
     swaps,
-    stallMs: summaryOf(swaps.map(({ stallMs }) => stallMs)),
+    stallMs: summaryOf(attempts.map(({ stallMs }) => stallMs)),
     calmGapMs: summaryOf(swaps.map(({ calmGapMs }) => calmGapMs)),
     stallMsTo: Object.fromEntries(
       algorithms.map(algorithmName).map((name) => [name, summaryOf(stallsTo(name))]),

@@ -4,6 +4,7 @@
 
 import { type Account, faultOf } from '../../measurement/account.ts';
 import { distributionLines, type OutageSummary } from '../../measurement/distribution.ts';
+import { latencyOf } from '../../measurement/latencies.ts';
 import type { ResultContext } from '../../measurement/result.ts';
 import { noiseStatements } from '../../output/compare/noise.ts';
 import { accountLines, showAudit, showVerdict } from '../../output/figures.ts';
@@ -67,10 +68,10 @@ const nameColumn: Column<Row> = label('swaps', ({ to }) => to);
 
 const columns: readonly Column<Row>[] = [
   figure('count', ({ swaps }) => showCount(swaps)),
-  figure('stall p50\nms', ({ stallMs }) => showMs(stallMs.median)),
-  figure('p99\nms', ({ stallMs }) => showMs(stallMs.p99)),
-  figure('max\nms', ({ stallMs }) => showMs(stallMs.max)),
-  figure('mean\nms', ({ stallMs }) => showMs(stallMs.mean)),
+  figure('stall p50\nms', ({ stallMs }) => showMs(latencyOf(stallMs, 'median'))),
+  figure('p99\nms', ({ stallMs }) => showMs(latencyOf(stallMs, 'p99'))),
+  figure('max\nms', ({ stallMs }) => showMs(latencyOf(stallMs, 'max'))),
+  figure('mean\nms', ({ stallMs }) => showMs(latencyOf(stallMs, 'mean'))),
 ];
 
 /** The table for the terminal, and under it how the stalls are distributed. */

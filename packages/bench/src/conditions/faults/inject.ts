@@ -4,7 +4,7 @@
 
 import type { Cluster } from '@quorate/consensus';
 import { type Clock, optionInvalid, type Random } from '@quorate/core';
-import type { LoadMeter } from '../../measurement/load-meter.ts';
+import type { PeriodMeter } from '../../measurement/load-meter.ts';
 import type { StruckFault } from '../../measurement/result.ts';
 import { showDuration } from '../../platform/options.ts';
 import type { Fault, Scene } from './faults.ts';
@@ -87,8 +87,8 @@ export interface Injection {
   readonly signal: AbortSignal;
   /** Is awaited before anything is done to the cluster. */
   readonly beforeFault?: () => Promise<unknown>;
-  /** Measures the load while each fault lasts. */
-  readonly meter?: Pick<LoadMeter, 'beginPeriod'>;
+  /** Measures the load before the first fault, and while each fault lasts. */
+  readonly meter?: PeriodMeter;
 }
 
 /** @returns what struck, in order; resolves when the last fault is mended, or the load has ended */
@@ -98,6 +98,7 @@ export async function injectFaults(injection: Injection): Promise<StruckFault[]>
   const elapsedMs = (): number => clock.nowMs() - beganMs;
   const sceneAt = async (atMs: number): Promise<Scene | undefined> => {
     await waitUntil(beganMs + atMs, clock, signal);
+    injection.meter?.endCalm(clock.nowMs());
     await injection.beforeFault?.();
     const nodes = await nodesUnderLeader(cluster, clock, signal);
     const { faults, processes } = cluster;

@@ -111,8 +111,10 @@ export async function openLoop(
       const nowMs = clock.nowMs();
       // What became due since the last tick has not failed, if there is room for it.
       if (timer !== undefined) issueDue();
-      // These were never drawn, and must not make a load of reads look like one with writes.
-      for (; dueMs(issued) <= nowMs; issued += 1) meter.record('failed', dueMs(issued), nowMs, true);
+      // These were never drawn, so they are neither reads nor writes.
+      const never = Number.POSITIVE_INFINITY;
+      for (; dueMs(issued) <= nowMs; issued += 1)
+        meter.record('failed', dueMs(issued), nowMs, undefined, never);
       endIfIdle();
     };
 

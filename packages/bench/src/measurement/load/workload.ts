@@ -9,7 +9,7 @@ export type Outcome = 'ok' | 'failed' | 'unknown';
 
 /** Is told how each operation ended, and when it had started. Times are those of one monotonic clock. */
 export interface Meter {
-  /** @param sentMs later than `startedMs` if an open loop had to hold the operation back */
+  /** @param sentMs later than `startedMs` if an open loop had to hold the operation back, and infinite if it was never sent */
   record(outcome: Outcome, startedMs: number, endedMs: number, isRead?: boolean, sentMs?: number): void;
 }
 

@@ -1,4 +1,6 @@
 /** The axes of a chart: where a value lies, and which values are labeled. */
+import { failedMs } from '../../measurement/latencies.ts';
+import { failed } from '../../platform/numbers.ts';
 
 export interface Axis {
   readonly title: string;
@@ -23,6 +25,23 @@ export function linearAxis(title: string, values: readonly number[], headroom = 
   const step = decade * ([1, 2, 5].find((factor) => max / (factor * decade) < ticksMax) ?? 10);
   const ticks = Array.from({ length: Math.floor(max / step) + 1 }, (_, at) => tickAt(at * step));
   return { title, placeOf: (value) => value / max, ticks };
+}
+
+/** The share of an axis that is left to the measured latencies if it also has a place for failed operations. */
+const measuredShare = 0.86;
+
+/** Latencies that fall among failed operations get a tick of their own, above all others. */
+export function latencyAxis(title: string, values: readonly number[]): Axis {
+  const measured = logAxis(
+    title,
+    values.filter((ms) => ms !== failedMs),
+  );
+  if (!values.includes(failedMs)) return measured;
+  return {
+    title,
+    placeOf: (ms) => (ms === failedMs ? 0.97 : measuredShare * measured.placeOf(ms)),
+    ticks: [...measured.ticks, { value: failedMs, label: failed }],
+  };
 }
 
 /** Spans at least a factor of four, so that a difference of a few percent does not look large. */

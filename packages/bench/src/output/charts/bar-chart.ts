@@ -1,5 +1,7 @@
 /** Draws durations as groups of horizontal bars. Each bar is labeled, so the chart needs no axis or legend. */
+
 import { groupedBy } from '../../measurement/samples.ts';
+import { failed } from '../../platform/numbers.ts';
 import { showOutage } from '../figures.ts';
 import { type Html, html } from '../report/html.ts';
 import { colors } from './line-chart.ts';
@@ -9,6 +11,8 @@ export interface Bar {
   readonly name: string;
   /** Null for a wait that lasted as long as its cause, and 0 if there was none. */
   readonly ms: number | null;
+  /** Present if null stands for a latency that falls among failed operations, here and in `rangeMs`. */
+  readonly isNullFailed?: true;
   /** The shortest and the longest of several samples. */
   readonly rangeMs?: readonly [Bar['ms'], Bar['ms']];
 }
@@ -24,12 +28,15 @@ const rowHeight = 20;
 /** In percent of the width. The rest is for the labels. */
 const place = { left: 40, longest: 27, stalled: 36 };
 
-export const showBar = (ms: Bar['ms']): string => (ms === null ? 'stalls' : showOutage(ms));
+export function showBar({ ms, isNullFailed }: Pick<Bar, 'ms' | 'isNullFailed'>): string {
+  if (ms !== null) return showOutage(ms);
+  return isNullFailed ? failed : 'stalls';
+}
 
 /** `591 ms (480 to 640)`, or only the first figure if all samples look alike. */
-export function showBarAndRange({ ms, rangeMs }: Bar): string {
-  const [from, to] = rangeMs?.map((end) => showBar(end).replace(' ms', '')) ?? [];
-  return from === to ? showBar(ms) : `${showBar(ms)} (${from} to ${to})`;
+export function showBarAndRange(bar: Bar): string {
+  const [from, to] = bar.rangeMs?.map((ms) => showBar({ ...bar, ms }).replace(' ms', '')) ?? [];
+  return from === to ? showBar(bar) : `${showBar(bar)} (${from} to ${to})`;
 }
 
 export function barsOf({ title, bars }: BarChart): { readonly plot: Html; readonly height: number } {

@@ -1,11 +1,13 @@
 /** The charts that put several algorithms on the same axes. */
 
+import { percentilesFor } from '../../measurement/histogram.ts';
+import { failedMs, isAmongFailed, latencyOf } from '../../measurement/latencies.ts';
 import type { LatencyPercentile, RunResult } from '../../measurement/result.ts';
 import { groupedBy, median } from '../../measurement/samples.ts';
 import { medianOf, runMedians } from '../../runner/run/medians.ts';
 import { longestGapMs } from '../compare/comparison.ts';
 import { showAlgorithm } from '../figures.ts';
-import { linearAxis, logAxis, percentileAxis } from './axis.ts';
+import { latencyAxis, linearAxis, logAxis, percentileAxis } from './axis.ts';
 import type { Line, LineChart, Point } from './line-chart.ts';
 
 type Runs = readonly RunResult[];
@@ -39,7 +41,12 @@ export class RunCharts {
   latencyOverTime(runs: Runs): LineChart {
     const shown = groupedBy(runs, showAlgorithm).map(middleRepeat);
     const lines = this.#lines(shown, ([run]) => medianLatenciesOf(run));
-    return { title: 'Latency over time', ...timeOf(shown), y: logAxis('p50, ms', valuesOf(lines, 1)), lines };
+    return {
+      title: 'Latency over time',
+      ...timeOf(shown),
+      y: latencyAxis('p50, ms', valuesOf(lines, 1)),
+      lines,
+    };
   }
 
   latencyDistribution(runs: Runs): LineChart {
@@ -49,7 +56,7 @@ export class RunCharts {
         .map((alike): Point => [alike[0].percentile, medianOf(alike, ({ ms }) => ms) ?? 0])
         .filter(([, ms]) => ms > 0),
     );
-    const [x, y] = [percentileAxis(valuesOf(lines, 0)), logAxis('ms, logarithmic', valuesOf(lines, 1))];
+    const [x, y] = [percentileAxis(valuesOf(lines, 0)), latencyAxis('ms, logarithmic', valuesOf(lines, 1))];
     return { title: 'Latency distribution', x, y, lines };
   }
 
@@ -61,12 +68,12 @@ export class RunCharts {
           (one, other) =>
             (one.ratePerSecond ?? 0) - (other.ratePerSecond ?? 0) || one.clients - other.clients,
         )
-        .map((row): Point => [row.throughputPerSecond, row.latencyMs[percentile] ?? 0])
+        .map((row): Point => [row.throughputPerSecond, latencyOf(row.latencyMs, percentile) ?? 0])
         .filter(([rate, ms]) => rate > 0 && ms > 0),
     );
     const [x, y] = [
       logAxis('operations per second', valuesOf(lines, 0)),
-      logAxis('ms, logarithmic', valuesOf(lines, 1)),
+      latencyAxis('ms, logarithmic', valuesOf(lines, 1)),
     ];
     return { title: `Latency against load, ${percentile}`, x, y, lines };
   }
@@ -95,7 +102,7 @@ function timeOf(runs: Runs): Pick<LineChart, 'x' | 'events'> {
 function medianLatenciesOf({ slices }: RunResult): Point[] {
   const size = Math.ceil(slices.length / pointsMax);
   return slices.flatMap(({ atMs }, at): Point[] => {
-    const ms = at % size === 0 && medianOf(slices.slice(at, at + size), ({ p50Ms }) => p50Ms);
+    const ms = at % size === 0 && medianOf(slices.slice(at, at + size), (slice) => latencyOf(slice, 'p50Ms'));
     return ms ? [[atMs / 1_000, ms]] : [];
   });
 }
@@ -125,8 +132,19 @@ function ratesOf({ slices, durationSeconds }: RunResult): Point[] {
   return points;
 }
 
+function percentilesOf(run: RunResult): LatencyPercentile[] {
+  const { ok, failed, unknown } = run.operations;
+  const hasFailed = (percentile: number): boolean => isAmongFailed(percentile, run.operations);
+  return [
+    ...measuredPercentiles(run).filter(({ percentile }) => !hasFailed(percentile)),
+    ...percentilesFor(ok + failed + unknown)
+      .filter(hasFailed)
+      .map((percentile) => ({ percentile, ms: failedMs })),
+  ];
+}
+
 /** Results of earlier versions have only the percentiles of their summary. */
-function percentilesOf({ latencyPercentiles, latencyMs }: RunResult): readonly LatencyPercentile[] {
+function measuredPercentiles({ latencyPercentiles, latencyMs }: RunResult): readonly LatencyPercentile[] {
   const { p50, p90, p99, p999 } = latencyMs;
   const summary = [
     [50, p50],

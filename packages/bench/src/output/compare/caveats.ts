@@ -1,5 +1,7 @@
 /** What a reader has to know before trusting a comparison. */
+
 import { isDeepStrictEqual } from 'node:util';
+import { countsOnlySurvivors, survivorsNote } from '../../measurement/earlier-results.ts';
 import type { Machine, Timeouts } from '../../measurement/result.ts';
 import { median } from '../../measurement/samples.ts';
 import { simulatedNote } from '../../measurement/settings-text.ts';
@@ -19,6 +21,9 @@ export function caveatsOf(a: StoredResult, b: StoredResult, { pairs }: Pairing):
     ...diskCaveats(a.diskSync?.p50Ms, b.diskSync?.p50Ms),
     ...timeoutCaveats(a, b),
     ...warmUpCaveats(a, b),
+    ...Object.entries({ A: a, B: b }).flatMap(([side, { runs }]) =>
+      runs.some(countsOnlySurvivors) ? `in ${side}, ${survivorsNote}` : [],
+    ),
     ...new Set(pairs.flatMap((pair) => outageCaveats(pair.a, pair.b))),
     ...(pairs.some((pair) => !pair.a.runs[0].spareFollowers !== !pair.b.runs[0].spareFollowers)
       ? ['only one side has spare followers, which spare=off turns off']

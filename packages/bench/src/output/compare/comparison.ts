@@ -1,7 +1,9 @@
 /** Compares two results of `run`, figure by figure. What `compare --json` writes: fields are added, never renamed. */
 
+import { withFailedTotals } from '../../measurement/earlier-results.ts';
+import { failedMs, latencyOf, storedLatencies } from '../../measurement/latencies.ts';
 import { outagesOf } from '../../measurement/outages.ts';
-import type { TimelineSecond } from '../../measurement/result.ts';
+import type { AmongFailed, TimelineSecond } from '../../measurement/result.ts';
 import { mean } from '../../measurement/samples.ts';
 import { silenceMsMin } from '../../measurement/silences.ts';
 import { isMixed } from '../figures.ts';
@@ -20,11 +22,12 @@ export type Change =
   | 'lower'
   | 'within noise'
   | 'too few runs'
+  | 'both failed'
   | 'no data';
 
-export interface ComparedFigure {
+export interface ComparedFigure extends AmongFailed<'a' | 'b'> {
   readonly figure: FigureName;
-  /** The geometric mean of the runs; null if one of them lacks the figure. */
+  /** The geometric mean of the runs; null if one of them lacks the figure, or if it falls among failed operations in one. */
   readonly a: number | null;
   readonly b: number | null;
   /** `b / a`. */
@@ -71,12 +74,12 @@ const figures = {
     ofSecond: ({ ok }) => ok,
     isMoreBetter: true,
   },
-  p50Ms: { ofRun: (run) => run.latencyMs.p50, ofSecond: ({ p50Ms }) => p50Ms },
-  p90Ms: { ofRun: (run) => run.latencyMs.p90 },
-  p99Ms: { ofRun: (run) => run.latencyMs.p99, ofSecond: ({ p99Ms }) => p99Ms },
-  p999Ms: { ofRun: (run) => run.latencyMs.p999 },
-  writeP50Ms: { ofRun: (run) => run.writeLatencyMs?.p50 ?? null, appliesTo: isMixed },
-  readP50Ms: { ofRun: (run) => run.readLatencyMs?.p50 ?? null, appliesTo: isMixed },
+  p50Ms: { ofRun: (run) => latencyOf(run.latencyMs, 'p50'), ofSecond: ({ p50Ms }) => p50Ms },
+  p90Ms: { ofRun: (run) => latencyOf(run.latencyMs, 'p90') },
+  p99Ms: { ofRun: (run) => latencyOf(run.latencyMs, 'p99'), ofSecond: ({ p99Ms }) => p99Ms },
+  p999Ms: { ofRun: (run) => latencyOf(run.latencyMs, 'p999') },
+  writeP50Ms: { ofRun: (run) => latencyOf(run.writeLatencyMs, 'p50'), appliesTo: isMixed },
+  readP50Ms: { ofRun: (run) => latencyOf(run.readLatencyMs, 'p50'), appliesTo: isMixed },
   cpuMicrosecondsPerOperation: { ofRun: (run) => run.cpuMicrosecondsPerOperation },
   gapMs: { ofRun: longestGapMs, appliesTo: ({ faults }) => faults.length > 0 },
   messagesPerOperation: costFigure('messages'),
@@ -112,7 +115,8 @@ export function compareResults(
   resultB: StoredResult,
   isWanted: (figure: FigureName, run: StoredRun) => boolean = () => true,
 ): Comparison {
-  const pairing = pairRuns(resultA, resultB);
+  const marked = (result: StoredResult) => ({ ...result, runs: result.runs.map(withFailedTotals) });
+  const pairing = pairRuns(marked(resultA), marked(resultB));
   const names = Object.keys(figures) as FigureName[];
   const tested = pairing.pairs.map((pair) => ({
     ...pair,
@@ -140,8 +144,8 @@ export function compareResults(
       a: { conditions: a.conditions, runs: a.runs.length },
       b: { conditions: b.conditions, runs: b.runs.length },
       figures: tests.map((test) => {
-        const { timelineP: _timelineP, ...figure } = test;
-        return { ...figure, change: changeOf(test, thresholds) };
+        const { timelineP: _timelineP, change, ...figure } = test;
+        return { ...figure, change: change ?? changeOf(test, thresholds) };
       }),
     })),
     onlyInA: pairing.onlyInA.map(({ name }) => name),
@@ -158,7 +162,11 @@ export function isNoWorse({ pairs, failures }: Comparison): boolean {
   );
 }
 
-type TestedFigure = Omit<ComparedFigure, 'change'> & { readonly timelineP: number | null };
+type TestedFigure = Omit<ComparedFigure, 'change'> & {
+  readonly timelineP: number | null;
+  /** Present if it was decided without a test. */
+  readonly change?: Change;
+};
 
 function testFigure(
   figure: FigureName,
@@ -168,6 +176,18 @@ function testFigure(
   const { ofRun, ofSecond }: Figure = figures[figure];
   const [ofA, ofB] = [positive(runsA.map(ofRun)), positive(runsB.map(ofRun))];
   const [a, b] = [geometricMean(ofA), geometricMean(ofB)];
+  if (a === failedMs || b === failedMs) {
+    const change = ofA && ofB ? changeWithFailures(ofA, ofB) : 'no data';
+    return {
+      figure,
+      ...storedLatencies({ a, b }),
+      ratio: null,
+      interval: null,
+      p: null,
+      timelineP: null,
+      change,
+    };
+  }
   const ratio = a === null || b === null ? null : b / a;
   const test = ofA && ofB && testRatio(ofA, ofB);
   const tested = {
@@ -189,6 +209,17 @@ function testFigure(
   // The figure of a whole run can go another way than those of its seconds.
   const agrees = bySeconds !== undefined && bySeconds.interval[0] > 1 === ratio > 1;
   return { ...tested, timelineP: agrees ? bySeconds.p : 1 };
+}
+
+/** A percentile among failed operations has no size to test, but it has a rank. */
+function changeWithFailures(ofA: readonly number[], ofB: readonly number[]): Change {
+  const isRepeated = Math.max(ofA.length, ofB.length) > 1;
+  if (isRepeated && Math.min(...ofB) > Math.max(...ofA)) return 'worse';
+  if (isRepeated && Math.min(...ofA) > Math.max(...ofB)) return 'better';
+  const failedShare = (all: readonly number[]): number =>
+    all.filter((ms) => ms === failedMs).length / all.length;
+  if (failedShare(ofA) === failedShare(ofB)) return 'both failed';
+  return failedShare(ofB) > failedShare(ofA) ? 'maybe worse' : 'maybe better';
 }
 
 const secondsMin = 3;

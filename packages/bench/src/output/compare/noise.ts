@@ -1,5 +1,6 @@
 /** Says whether algorithms that are shown side by side differ beyond noise, or that their runs cannot tell. */
 
+import { failedMs, latencyOf } from '../../measurement/latencies.ts';
 import type { RunResult } from '../../measurement/result.ts';
 import { groupedBy } from '../../measurement/samples.ts';
 import { showLayout } from '../../measurement/settings-text.ts';
@@ -32,7 +33,7 @@ export function runNoise(runs: readonly RunResult[]): string[] {
       throughput: run.throughputPerSecond,
       ...(isMixed(run)
         ? Object.fromEntries(splitLatencies.map(({ name, of }) => [name, of(run)]))
-        : { p50: run.latencyMs.p50, p99: run.latencyMs.p99 }),
+        : { p50: latencyOf(run.latencyMs, 'p50'), p99: latencyOf(run.latencyMs, 'p99') }),
       ...(run.faults.length > 0 && { outage: longestGapMs(run) }),
     },
   }));
@@ -51,7 +52,11 @@ export function noiseStatements(samples: readonly Sample[], moreSamples: string)
     return others.map((other) => ({
       name: [`${other[0].algorithm} against ${algorithm}`, ...varying].join(', '),
       isRepeated: Math.max(baseline.length, other.length) > 1,
-      tests: Object.keys(figures).map((figure) => ({ figure, test: testFigure(figure, baseline, other) })),
+      tests: Object.keys(figures).map((figure) => ({
+        figure,
+        test: testFigure(figure, baseline, other),
+        failures: failuresIn(figure, [other, baseline]),
+      })),
     }));
   });
   if (pairs.length === 0) return [];
@@ -59,7 +64,7 @@ export function noiseStatements(samples: readonly Sample[], moreSamples: string)
   const threshold = holmThreshold(pairs.flatMap(({ tests }) => tests.flatMap(({ test }) => test?.p ?? [])));
   return pairs.map(
     ({ name, tests }) =>
-      `${name}: ${tests.map(({ figure, test }) => `${figure} ${verdictOf(test, threshold)}`).join('; ')}.`,
+      `${name}: ${tests.map(({ figure, test, failures }) => `${figure} ${failures ?? verdictOf(test, threshold)}`).join('; ')}.`,
   );
 }
 
@@ -69,8 +74,16 @@ function testFigure(
   other: readonly Sample[],
 ): RatioTest | undefined {
   const figureOf = ({ figures }: Sample): number => figures[figure] ?? 0;
-  if ([...baseline, ...other].some((sample) => figureOf(sample) <= 0)) return undefined;
+  if ([...baseline, ...other].some((sample) => figureOf(sample) <= 0 || figureOf(sample) === failedMs))
+    return undefined;
   return testRatio(baseline.map(figureOf), other.map(figureOf));
+}
+
+/** Undefined unless the figure falls among failed operations in some sample. */
+function failuresIn(figure: string, sides: readonly (readonly Sample[])[]): string | undefined {
+  const counts = sides.map((side) => side.filter(({ figures }) => figures[figure] === failedMs).length);
+  if (counts.every((count) => count === 0)) return undefined;
+  return `failed in ${sides.map(({ length }, at) => `${counts[at]} of ${length}`).join(' runs against ')}`;
 }
 
 function verdictOf(test: RatioTest | undefined, threshold: number): string {

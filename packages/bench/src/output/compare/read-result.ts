@@ -34,6 +34,11 @@ const figure = optional(amount);
 const outage = object({ atMs: amount, durationMs: figure });
 const time = holds((value) => typeof value === 'string' && millisecondsIn(value) >= 0);
 
+const amongFailed = optional(list(text));
+const operations = object({ ok: amount, failed: amount, unknown: amount });
+const latencyMs = object({ p50: figure, p90: figure, p99: figure, p999: figure, amongFailed });
+const latencyOfKind = optional(object({ p50: figure, amongFailed }));
+
 const runShape = {
   algorithm: text,
   workload: optional(text),
@@ -64,12 +69,12 @@ const runShape = {
   swept: optional(object({ duration: optional(time), timeout: optional(time) })),
   warmUpSeconds: figure,
   durationSeconds: amount,
-  operations: object({ ok: amount, failed: amount, unknown: amount }),
+  operations,
   throughputPerSecond: amount,
   cpuMicrosecondsPerOperation: figure,
-  latencyMs: object({ p50: figure, p90: figure, p99: figure, p999: figure }),
-  readLatencyMs: optional(object({ p50: figure })),
-  writeLatencyMs: optional(object({ p50: figure })),
+  latencyMs,
+  readLatencyMs: latencyOfKind,
+  writeLatencyMs: latencyOfKind,
   timeline: list(object({ second: amount, ok: amount, p50Ms: figure, p99Ms: figure })),
   faults: list(
     object({ kind: text, atMs: amount, firstAckAfterMs: figure, outages: optional(list(outage)) }),

@@ -18,6 +18,7 @@ import {
   slowLinks,
   slowProcess,
 } from '../../conditions/faults/slow-faults.ts';
+import { failedMs, latencyOf } from '../../measurement/latencies.ts';
 import { blindSpotMs, isOfDisk, longestOutageMs, outagesOf } from '../../measurement/outages.ts';
 import { observedOutage, type RunResult } from '../../measurement/result.ts';
 import { migrationFault } from '../../measurement/shard-copies.ts';
@@ -134,8 +135,13 @@ function recovery(struck: Runs): string {
 /** A slow member causes no lasting outage, so the outage alone would make it look harmless. */
 function slowness(runs: Runs): Statement[] {
   const slow = runs.flatMap(({ faults }) => faults.filter(({ kind }) => slowKindOf(kind) !== undefined));
-  const medians = slow.flatMap(({ during }) => during?.p50Ms ?? []);
+  const medians = slow.flatMap(({ during }) => latencyOf(during, 'p50Ms') ?? []);
   if (medians.length === 0) return [];
+  const failed = medians.filter((ms) => ms === failedMs).length;
+  if (failed > 0) {
+    const when = medians.length === 1 ? 'the slowdown' : `${failed} of the ${medians.length} slowdowns`;
+    return [{ text: `most requests failed during ${when}`, tone: 'bad' }];
+  }
   const took = `${medians.length > 1 ? 'up to ' : ''}${roundedUp(Math.max(...medians))}`;
   return [{ text: `a typical request took ${took} during the slowdown`, tone: 'good' }];
 }

@@ -7,6 +7,11 @@
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import {
+  countsOnlySurvivors,
+  survivorsNote,
+  withFailedPercentiles,
+} from '../../measurement/earlier-results.ts';
 import type { BenchResult } from '../../measurement/result.ts';
 import { showElection, simulatedNote } from '../../measurement/settings-text.ts';
 import { showBytes, showCount, showMs } from '../../platform/numbers.ts';
@@ -41,7 +46,8 @@ function policyFor(scripts: readonly Html[]): string {
 }
 
 /** Renders a result as an HTML page. The output is deterministic. */
-export function renderReport(result: BenchResult): string {
+export function renderReport(stored: BenchResult): string {
+  const result = { ...stored, runs: stored.runs.map(withFailedPercentiles) };
   const scripts = [inlineScript(chartLibrary.script()), inlineScript(ownAsset('charts.js'))];
   const styles = trustedMarkup(
     `${chartLibrary.style()}\n${ownAsset('chart.css')}\n${ownAsset('report.css')}`,
@@ -66,6 +72,7 @@ export function renderReport(result: BenchResult): string {
 </header>
 <p class="headline ${headline.tone}">${wholeWords(headline.text)}</p>
 ${result.runs.some(({ simulated }) => simulated) ? html`<p class="notice">Measured in ${simulatedNote}.</p>` : []}
+${stored.runs.some(countsOnlySurvivors) ? html`<p class="notice">In this result, ${survivorsNote}.</p>` : []}
 ${verdictBanner(result.runs)}
 ${summaryTable(result.runs)}
 ${runNoise(result.runs).map((statement) => html`<p>${wholeWords(statement)}</p>`)}
@@ -79,7 +86,7 @@ ${limitSection(result.limits)}
 ${readingNotes(result.runs)}
 ${provenance(result)}
 </main>
-<script type="application/json" id="result">${jsonForScript(result)}</script>
+<script type="application/json" id="result">${jsonForScript(stored)}</script>
 ${scripts}
 </body>
 </html>

@@ -24,7 +24,7 @@ the same answers.`,
   ],
   [
     ({ slices }) => slices.slice(0, -1).some(({ ok }) => ok === 0),
-    html`Where no operation succeeded, throughput is zero and the latency lines have a gap.`,
+    html`Where no operation ended, throughput is zero and the latency lines have a gap.`,
   ],
   [
     () => true,
@@ -59,7 +59,8 @@ an unusually long time in which no new write was acknowledged. Without writes, r
   ],
   [
     ({ operations }) => operations.failed + operations.unknown > 0,
-    html`<em>Failed</em> operations did not happen. <em>Unknown</em> ones may have.`,
+    html`<em>Failed</em> operations did not happen. <em>Unknown</em> ones may have. Both count as slower than all
+others, and a percentile that falls among them is shown as “failed”.`,
   ],
   [
     wasCheckedFor('consistent'),

@@ -1,5 +1,6 @@
 /** The sections of the HTML report that show results: the verdict, the table of all runs, each run, and the limit. */
 
+import { latencyOf } from '../../measurement/latencies.ts';
 import type { FaultRecord, LimitRow, RunResult } from '../../measurement/result.ts';
 import { migrationFault } from '../../measurement/shard-copies.ts';
 import { absent, showCount, showMicroseconds, showMs, showNoise, showShare } from '../../platform/numbers.ts';
@@ -7,6 +8,7 @@ import { limitMedians, type Medians, runMedians } from '../../runner/run/medians
 import { showSwept } from '../../runner/run/sweep.ts';
 import { dashesOf } from '../charts/line-chart.ts';
 import {
+  beforeFaultsName,
   findingsOf,
   isMixed,
   notesOfRun,
@@ -15,6 +17,7 @@ import {
   showProperty,
   showRepeats,
   showRunName,
+  showUsualPause,
   showVerdict,
   splitLatencies,
 } from '../figures.ts';
@@ -74,12 +77,17 @@ export function cell(label: string, text: string, kind = ''): Html {
 /** The cells that a run and a row of the limit have in common. */
 function figureCells(row: Medians<RunResult | LimitRow>): Html[] {
   const noise = row.noise === undefined ? '' : ` ±${showNoise(row.noise)}\u00a0%`;
-  const { p50, p90, p99, p999, max } = row.latencyMs;
-  const latencies = Object.entries({ p50, p90, p99, 'p99.9': p999, max });
+  const latencies = Object.entries({
+    p50: 'p50',
+    p90: 'p90',
+    p99: 'p99',
+    'p99.9': 'p999',
+    max: 'max',
+  } as const);
   return [
     cell('outstanding', showCount(row.clients)),
     cell('ok per second', `${showCount(Math.round(row.throughputPerSecond))}${noise}`, 'main'),
-    ...latencies.map(([name, milliseconds]) => cell(`${name} ms`, showMs(milliseconds))),
+    ...latencies.map(([name, field]) => cell(`${name} ms`, showMs(latencyOf(row.latencyMs, field)))),
     cell('CPU µs per op', showMicroseconds(row.cpuMicrosecondsPerOperation)),
   ];
 }
@@ -160,7 +168,7 @@ ${delayTable(run)}
 <div class="chart" data-chart="latency" data-run="${at}" role="img" aria-label="Latency of ${name} over time"></div>
 </figure>
 ${migrationFigure(run, at)}
-${faultTable(run.faults)}
+${faultTable(run)}
 </section>`;
 }
 
@@ -205,7 +213,7 @@ function notices(run: RunResult): Html[] {
   return notesOfRun(run).map((note) => html`<p class="notice">${wholeWords(note)}</p>`);
 }
 
-function faultTable(faults: readonly FaultRecord[]): Html {
+function faultTable({ beforeFaults, faults }: RunResult): Html {
   if (faults.length === 0) return html`<p class="options">No faults were injected.</p>`;
   const row = (fault: FaultRecord, at: number): Html => html`<tr>
 <th scope="row"><span class="mark">${at + 1}</span> ${wholeWords(fault.kind)}</th>
@@ -213,9 +221,16 @@ function faultTable(faults: readonly FaultRecord[]): Html {
 ${cell('at', showSeconds(fault.atMs))}${cell('healed at', showSeconds(fault.healedAtMs))}
 ${cell('longest outage', showLongestOutage([fault]), 'main')}
 </tr>`;
+  const before =
+    beforeFaults &&
+    html`<tr>
+<th scope="row">${beforeFaultsName}</th>
+${cell('target', absent, 'name')}${cell('at', showSeconds(0))}${cell('healed at', absent)}
+${cell('longest outage', showUsualPause(beforeFaults.usualPauseMs))}
+</tr>`;
   return html`<table class="figures faults cards">
 <thead><tr><th class="name">fault</th><th class="name">target</th><th>at</th><th>healed at</th><th>longest outage</th></tr></thead>
-<tbody>${faults.map(row)}</tbody>
+<tbody>${before ?? []}${faults.map(row)}</tbody>
 </table>`;
 }
 

@@ -1,5 +1,7 @@
 /** A comparison as text for the terminal. */
+
 import { printable } from '@quorate/core';
+import { latencyOf } from '../../measurement/latencies.ts';
 import { wrapped } from '../../platform/lines.ts';
 import { absent, showCost, showCount, showMicroseconds, showMs } from '../../platform/numbers.ts';
 import { type Column, figure, label, renderTable } from '../../platform/table.ts';
@@ -24,8 +26,8 @@ export const figureNames: Readonly<Record<ComparedFigure['figure'], string>> = {
 const nameColumn: Column<ComparedFigure> = label('figure', ({ figure }) => figureNames[figure]);
 
 const columns: readonly Column<ComparedFigure>[] = [
-  figure('A', ({ figure, a }) => showFigure(figure, a)),
-  figure('B', ({ figure, b }) => showFigure(figure, b)),
+  figure('A', (row) => showFigure(row, 'a')),
+  figure('B', (row) => showFigure(row, 'b')),
   figure('change\n%', ({ ratio }) => (ratio === null ? absent : showChange(ratio))),
   figure('95 % interval\nof the change', ({ interval }) => interval?.map(showChange).join(' to ') ?? absent),
   label('B is', ({ change }) => change),
@@ -73,12 +75,14 @@ function summaryOf(pairs: readonly ComparedPair[]): string {
     higher: counted('higher'),
     lower: counted('lower'),
     'within noise': counted('within noise'),
-    'cannot be judged': counted('maybe better', 'maybe worse', 'too few runs', 'no data'),
+    'cannot be judged': counted('maybe better', 'maybe worse', 'too few runs', 'both failed', 'no data'),
   }).flatMap(([words, count]) => (count === 0 ? [] : `${count} ${words}`));
   return `of ${changes.length} figures: ${counts.join(', ')}`;
 }
 
-export function showFigure(figure: ComparedFigure['figure'], value: number | null): string {
+export function showFigure(compared: ComparedFigure, side: 'a' | 'b'): string {
+  const { figure } = compared;
+  const value = latencyOf(compared, side);
   if (value === null) return absent;
   if (figure === 'throughputPerSecond') return showCount(value);
   if (figure === 'cpuMicrosecondsPerOperation') return showMicroseconds(value);

@@ -1,5 +1,6 @@
 /** The results of `run` and `limit` as tables for the terminal. */
 
+import { latencyOf } from '../../measurement/latencies.ts';
 import type { LimitRow, RunResult } from '../../measurement/result.ts';
 import { terminalWidth, wrapped } from '../../platform/lines.ts';
 import {
@@ -16,6 +17,7 @@ import { limitMedians, type Medians, repeatKey, runMedians } from '../../runner/
 import { showSwept } from '../../runner/run/sweep.ts';
 import { type Breakdown, latencyBreakdowns } from '../breakdowns.ts';
 import {
+  beforeFaultsName,
   findingsOf,
   isMixed,
   notesOfRun,
@@ -24,14 +26,15 @@ import {
   showLongestOutage,
   showProperty,
   showRunName,
+  showUsualPause,
   showVerdict,
   splitLatencies,
 } from '../figures.ts';
 
 const latencyColumns: readonly Column<Pick<RunResult, 'latencyMs'>>[] = [
-  figure('p50\nms', ({ latencyMs }) => showMs(latencyMs.p50)),
-  figure('p99\nms', ({ latencyMs }) => showMs(latencyMs.p99)),
-  figure('max\nms', ({ latencyMs }) => showMs(latencyMs.max)),
+  figure('p50\nms', ({ latencyMs }) => showMs(latencyOf(latencyMs, 'p50'))),
+  figure('p99\nms', ({ latencyMs }) => showMs(latencyOf(latencyMs, 'p99'))),
+  figure('max\nms', ({ latencyMs }) => showMs(latencyOf(latencyMs, 'max'))),
 ];
 
 export const splitLatencyColumns: readonly Column<SplitLatency>[] = splitLatencies.map(({ name, of }) =>
@@ -62,10 +65,10 @@ const speedColumns = (rows: readonly Speeds[]): readonly Column<Speeds>[] => [
 const nameColumn: Column<RunResult> = label('algorithm', (run) => stacked(showRunName(run)));
 
 /** A long name takes several lines, which leaves the width to the figures. */
-function stacked(name: string): string {
+function stacked(name: string, breaks = / |(?=[+:])/): string {
   return name
     .split(', ')
-    .flatMap((part) => (part.length > nameWidthMax ? part.split(/ |(?=[+:])/) : part))
+    .flatMap((part) => (part.length > nameWidthMax ? part.split(breaks) : part))
     .join('\n  ');
 }
 
@@ -95,7 +98,7 @@ export function runTable(runs: readonly RunResult[]): string {
   const names = [nameColumn, clientsColumn];
   const outcomes = [...outcomeColumns, verdictColumn(runs), ...(hasLimit ? [limitShareColumn] : [])];
   const nameOf = namesAmong(runs);
-  const faults = runs.flatMap((run) => run.faults.map((fault) => `  ${nameOf(run)}: ${showFault(fault)}`));
+  const faults = runs.flatMap((run) => faultLines(run).map((line) => `  ${nameOf(run)}: ${line}`));
   const notes = noteLines(withMedianShares(runs, rows), (run) => [...findingsOf(run), ...notesOfRun(run)]);
   const lines = [
     ...latencyBreakdowns(runs).map((one) => breakdownTable(one, nameOf)),
@@ -113,11 +116,16 @@ export function runTable(runs: readonly RunResult[]): string {
   return wrapped([...tables.map((columns) => renderTable(names, columns, rows)), ...lines].join('\n'));
 }
 
+function faultLines({ beforeFaults, faults }: RunResult): string[] {
+  const before = beforeFaults ? [`${beforeFaultsName}: ${showUsualPause(beforeFaults.usualPauseMs)}`] : [];
+  return [...before, ...faults.map(showFault)];
+}
+
 function breakdownTable({ title, by, heads, rows }: Breakdown, nameOf: (run: RunResult) => string): string {
   type Row = (typeof rows)[number];
   const names = [
     label<Row>('algorithm', ({ run }) => stacked(nameOf(run))),
-    label<Row>(by, ({ part }) => stacked(part)),
+    label<Row>(by, ({ part }) => stacked(part, /(?=[+:])/)),
   ];
   const columns = heads.map((head, at) =>
     figure<Row>(head.replace(' ', '\n'), ({ cells }) => cells[at] ?? absent),

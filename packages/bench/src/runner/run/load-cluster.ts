@@ -20,7 +20,7 @@ import { collectSlowSyncs, type SlowSync } from '../../measurement/disk-pauses.t
 import { closedLoop, type LoopOptions, openLoop } from '../../measurement/load/loops.ts';
 import { slowRegistersUrl } from '../../measurement/load/slow-registers.ts';
 import type { Meter } from '../../measurement/load/workload.ts';
-import type { LoadMeter } from '../../measurement/load-meter.ts';
+import type { LoadMeter, PeriodMeter } from '../../measurement/load-meter.ts';
 import { figuresOf, type MeasuredLoad, measureLoad } from '../../measurement/measure-load.ts';
 import type { OperationCost, RunResult, StruckFault } from '../../measurement/result.ts';
 import { withStarted } from '../../platform/cleanup.ts';
@@ -29,7 +29,7 @@ import { workloadNamed } from '../../workloads/kinds.ts';
 import { type EndedLoad, withWorkload } from '../../workloads/with-workload.ts';
 import { measureOverload } from './measure-overload.ts';
 import { MemberProcesses } from './member-processes.ts';
-import { placeClients } from './placed-clients.ts';
+import { allMeters, placeClients } from './placed-clients.ts';
 import { handsOver, type RunPlan, settingsOf, timeoutsOf } from './plan.ts';
 
 export interface LoadedCluster extends EndedLoad {
@@ -123,8 +123,8 @@ async function loadWithFaults(
   let endCost = (): Promise<OperationCost | undefined> => Promise.resolve(undefined);
   let leaders: readonly string[] = [];
   let slowSyncs: Promise<SlowSync[]> | undefined;
-  const onBegin = (beganMs: number, meter: Pick<LoadMeter, 'acknowledged' | 'beginPeriod'>): void => {
-    for (const client of placed) client.begin(beganMs);
+  const onBegin = (beganMs: number, meter: Pick<LoadMeter, 'acknowledged'> & PeriodMeter): void => {
+    for (const client of placed) client.meter.begin(beganMs);
     leaders = watchLeaders(cluster, group);
     // A simulated disk never pauses.
     if (plan.storage === 'disk' && !plan.simulated)
@@ -149,7 +149,7 @@ async function loadWithFaults(
       signal: ended.signal,
       // A node that restarts loses its counters.
       beforeFault: endCost,
-      meter,
+      meter: allMeters([meter, ...placed.map((client) => client.meter)]),
     });
     // An error is thrown when the load has ended, below. Until then nobody waits for it.
     void Promise.allSettled([injection, moving]);

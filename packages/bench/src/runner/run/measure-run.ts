@@ -10,8 +10,9 @@ import { asDiskError } from '@quorate/storage';
 import { algorithmName, quorumWarnings } from '../../conditions/algorithm-names.ts';
 import { inSimulatedTime } from '../../conditions/simulated.ts';
 import { withDiskPauses } from '../../measurement/disk-pauses.ts';
+import { latencyOf } from '../../measurement/latencies.ts';
 import { figuresOf } from '../../measurement/measure-load.ts';
-import { withOutages } from '../../measurement/outages.ts';
+import { usualPauseMs, withOutages } from '../../measurement/outages.ts';
 import type { RunResult, Verdict } from '../../measurement/result.ts';
 import { simulatedNote } from '../../measurement/settings-text.ts';
 import { withTemporaryDirectory } from '../../platform/cleanup.ts';
@@ -39,7 +40,7 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
   const { algorithm, workload, nodes, storage, payloadBytes, clients, keys, reads, consistency } = plan;
   const { shards, replicas, span, preload } = plan;
   const isSpreadOut = (plan.processes ?? 1) > 1;
-  const leaseReads = load.readLatencyMs.p50 !== null && mayReadFromLease(plan);
+  const leaseReads = latencyOf(load.readLatencyMs, 'p50') !== null && mayReadFromLease(plan);
   const [leaseMsMax] = (timeoutsOf(plan) ?? defaultTuning).electionTimeoutMs;
   const faults = withOutages(struck, load, load.hasWrites || !leaseReads ? 0 : leaseMsMax);
   return {
@@ -74,6 +75,8 @@ export async function measureRun(plan: RunPlan, onProgress: OnProgress): Promise
     latencyPercentiles: load.latencyPercentiles,
     timeline: load.timeline,
     ...withDiskPauses(faults, loaded.slowSyncs ?? []),
+    ...(load.calm &&
+      struck.length > 0 && { beforeFaults: { ...load.calm, usualPauseMs: usualPauseMs(struck, load) } }),
     recorded: evidence !== undefined,
     ...(cost === undefined ? {} : { recordingMicrosecondsPerOperation: cost }),
     ...(evidence?.audit === undefined ? {} : { audit: evidence.audit }),

@@ -1,5 +1,6 @@
 /** Makes one row of the repeats of a measurement. */
 
+import { latencyOf, storedLatencies } from '../../measurement/latencies.ts';
 import type {
   LatencySummary,
   LimitRow,
@@ -72,8 +73,15 @@ function mediansOf<Row extends RunResult | LimitRow>(repeats: readonly [Row, ...
 }
 
 function medianLatency(summaries: readonly (LatencySummary | undefined)[]): LatencySummary {
-  const of = (name: keyof LatencySummary): number | null => medianOf(summaries, (summary) => summary?.[name]);
-  return { p50: of('p50'), p90: of('p90'), p99: of('p99'), p999: of('p999'), max: of('max') };
+  const of = (name: Exclude<keyof LatencySummary, 'amongFailed'>): number | null =>
+    medianOf(summaries, (summary) => latencyOf(summary, name));
+  return storedLatencies({
+    p50: of('p50'),
+    p90: of('p90'),
+    p99: of('p99'),
+    p999: of('p999'),
+    max: of('max'),
+  });
 }
 
 export function medianOf<Row>(

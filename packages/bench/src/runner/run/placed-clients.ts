@@ -4,7 +4,7 @@ import { invariant } from '@quorate/core';
 import { clientAt } from '../../conditions/latency/distant-client.ts';
 import type { LoopOptions } from '../../measurement/load/loops.ts';
 import type { Meter } from '../../measurement/load/workload.ts';
-import { LoadMeter } from '../../measurement/load-meter.ts';
+import { LoadMeter, type PeriodMeter } from '../../measurement/load-meter.ts';
 import type { ClientFigures } from '../../measurement/result.ts';
 import type { Load } from '../../workloads/kind.ts';
 import { type RunPlan, timeoutsOf } from './plan.ts';
@@ -12,8 +12,25 @@ import { type RunPlan, timeoutsOf } from './plan.ts';
 interface PlacedClient {
   /** The options of this client's loop, given those of the whole load. */
   loopWithin(whole: LoopOptions): LoopOptions;
-  begin(nowMs: number): void;
+  readonly meter: Pick<LoadMeter, 'begin'> & PeriodMeter;
   end(nowMs: number): ClientFigures;
+}
+
+/** Gives the whole load and each client the same periods. */
+export function allMeters(meters: readonly PeriodMeter[]): PeriodMeter {
+  return {
+    endCalm(nowMs) {
+      for (const meter of meters) meter.endCalm(nowMs);
+    },
+    beginPeriod(fromMs) {
+      const periods = meters.map((meter) => meter.beginPeriod(fromMs));
+      return {
+        end(nowMs) {
+          for (const period of periods) period.end(nowMs);
+        },
+      };
+    },
+  };
 }
 
 export function placeClients(cluster: Cluster, plan: RunPlan, load: Load): Promise<PlacedClient[]> {
@@ -33,10 +50,11 @@ export function placeClients(cluster: Cluster, plan: RunPlan, load: Load): Promi
         const next = (process: number) => operations.next(process * clientsAt.length + number);
         return { ...whole, meter: { record }, workload: { ...operations, next } };
       },
-      begin: (nowMs) => own.begin(nowMs),
+      meter: own,
       end(nowMs) {
-        const { operations, latencyMs, readLatencyMs, writeLatencyMs } = own.end(nowMs);
-        return { at, operations, latencyMs, readLatencyMs, writeLatencyMs };
+        const { operations, latencyMs, readLatencyMs, writeLatencyMs, calm, periods } = own.end(nowMs);
+        const faulty = calm && periods.length > 0 && { beforeFaults: calm, duringFaults: periods };
+        return { at, operations, latencyMs, readLatencyMs, writeLatencyMs, ...faulty };
       },
     };
   };

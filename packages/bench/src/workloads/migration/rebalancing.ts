@@ -1,9 +1,11 @@
 /** Adds a node to a cluster under load, rebalances its store, and measures the load before and meanwhile. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '@quorate/consensus';
 import { CodedError, systemClock } from '@quorate/core';
 import type { Kv } from '@quorate/services';
 import { LatencyHistogram } from '../../measurement/histogram.ts';
+import { failedMs } from '../../measurement/latencies.ts';
 import type { Meter } from '../../measurement/load/workload.ts';
 import type { MigrationRecord } from '../../measurement/result.ts';
 import { countCopies } from '../../measurement/shard-copies.ts';
@@ -36,8 +38,8 @@ export class Rebalancing implements Migration {
       record: (outcome, startedMs, endedMs, isRead, sentMs) => {
         meter.record(outcome, startedMs, endedMs, isRead, sentMs);
         if (endedMs < this.#beganMs || startedMs > this.#doneMs) return;
-        // Operations that ran into their deadline count too, or the worst stalls would be missing.
-        (endedMs < this.#orderedMs ? this.#calm : this.#moving).record(endedMs - startedMs);
+        const latencyMs = outcome === 'ok' ? endedMs - startedMs : failedMs;
+        (endedMs < this.#orderedMs ? this.#calm : this.#moving).record(latencyMs);
       },
     };
   }

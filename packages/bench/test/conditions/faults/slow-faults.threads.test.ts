@@ -57,6 +57,24 @@ test("a client waits for its round trip to the leader, and for the leader's to a
   expect(run.clientsAt?.reduce((sum, { operations }) => sum + operations.ok, 0)).toBe(run.operations.ok);
 });
 
+test('each client has figures from before a fault, and a median among failed requests has no value', async () => {
+  const { run, text } = await measure(
+    '--simulated --latency 5ms --clients-at a,b --rate 20 --warm-up 0s --duration 3s --timeout 300ms --election-timeout 2000-4000 --faults slow-links:by=200ms:for=2s',
+  );
+  const failed = { p50Ms: null, amongFailed: ['p50Ms', 'p99Ms'] };
+  expect(run.faults).toMatchObject([{ during: failed }]);
+  expect(run.beforeFaults).toMatchObject({ p99Ms: between(20, 100), usualPauseMs: between(10, 25) });
+  expect(run.clientsAt?.map(({ duringFaults }) => duringFaults)).toMatchObject([[failed], [failed]]);
+  expect(run.clientsAt?.map(({ beforeFaults }) => beforeFaults?.p50Ms).toSorted()).toEqual([
+    between(10, 14),
+    between(20, 24),
+  ]);
+  expect(text).toMatch(
+    /while each fault lasted.*before the first fault.*failed.*each client while.*before the first fault.*failed/s,
+  );
+  expect(text).toContain('before the first fault: usual pause');
+});
+
 test('a slow leader hands over only with --hand-over on, and the run says which applied', async () => {
   const options = '--simulated --rate 20 --duration 6s --faults slow-links:for=5s';
   const [off, on] = [await measure(options), await measure(`${options} --hand-over on`)];

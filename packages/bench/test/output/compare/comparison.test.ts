@@ -122,7 +122,7 @@ test('single runs give a hint from their whole seconds, and no verdict', () => {
   const comparison = compared(noisyRuns(1, random, normal), noisyRuns(1, random, normal, 20_000));
   expect(changesOf(comparison)).toEqual(['maybe worse', ...Array(6).fill('too few runs')]);
   expect(isNoWorse(comparison)).toBe(true);
-  expect(comparison.caveats[0]).toMatch(/understate.*--repeat/);
+  expect(comparison.caveats.join()).toMatch(/understate.*--repeat/);
 });
 
 test('runs are paired by their conditions in any order, and the others are listed', () => {

@@ -44,7 +44,9 @@ test('a chart has the medians of the repeats, in the order of their loads', () =
   );
   const charts = new RunCharts(runs);
   expect(charts.latencyAgainstLoad(runs, 'p50').lines[0]?.points.join(' ')).toBe('2,2 128,2');
-  expect(charts.latencyDistribution(runs).lines[0]?.points.join(' ')).toBe('50,2 90,2 99,7.125 99.9,290');
+  expect(charts.latencyDistribution(runs).lines[0]?.points.join(' ')).toBe(
+    '50,2 90,2 99,7.125 99.9,290 99.99,Infinity',
+  );
   expect(charts.throughputOverTime(runs).lines[0]?.points.slice(9, 11).join(' ')).toBe('0.95,36000 1.05,0');
 });
 

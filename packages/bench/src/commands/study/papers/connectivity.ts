@@ -56,7 +56,7 @@ export const connectivity: Paper<BenchResult> = {
       },
       {
         published: `Omni-Paxos recovers within four election timeouts, here ${boundMs} ms.`,
-        measured: `Its worst run was ${worst.group}: ${showBar(worst.ms)}. We measure until a new write, and so allow ${allowanceMs} ms more for ${roundTripsAfterElection} round trips after the election. Other changes of links can take longer.`,
+        measured: `Its worst run was ${worst.group}: ${showBar(worst)}. We measure until a new write, and so allow ${allowanceMs} ms more for ${roundTripsAfterElection} round trips after the election. Other changes of links can take longer.`,
         agrees: isShorter(worst.ms, boundMs + allowanceMs),
       },
     ];

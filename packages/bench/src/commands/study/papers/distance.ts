@@ -1,8 +1,9 @@
 /** The published claims about which followers a leader has to wait for. */
 
+import { latencyOf } from '../../../measurement/latencies.ts';
 import type { BenchResult, RunResult } from '../../../measurement/result.ts';
 import { type Bar, showBar } from '../../../output/charts/bar-chart.ts';
-import { isShorter, medianBars, msOf, type Paper } from './paper.ts';
+import { barOf, isShorter, latencyBar, medianBars, msOf, type Paper } from './paper.ts';
 
 /** From the leader to each of five nodes, which lie on a line. */
 const roundTripsMs = [0, 10, 30, 70, 140];
@@ -37,15 +38,13 @@ export const quorums: Paper<BenchResult> = {
     ),
   evaluate([calm, ...struck]) {
     const bars = medianBars(
-      (calm?.runs ?? []).map((run) => ({
-        group: run.algorithm,
-        name: `quorum ${run.acceptQuorum}`,
-        ms: run.latencyMs.p50,
-      })),
+      (calm?.runs ?? []).map((run) =>
+        latencyBar(run.algorithm, `quorum ${run.acceptQuorum}`, latencyOf(run.latencyMs, 'p50')),
+      ),
     );
     const latency = {
       published: 'A write waits only for its accept quorum, which need not be a majority.',
-      measured: `Quorums of 1 to 5 take ${bars.map(({ ms }) => showBar(ms)).join(', ')}.`,
+      measured: `Quorums of 1 to 5 take ${bars.map(showBar).join(', ')}.`,
       agrees: sizes.every((size) => waitsFor(size, msOf(bars, 'multi-paxos', `quorum ${size}`))),
     };
     const survival = struck.map(({ runs }, at) => {
@@ -87,25 +86,25 @@ export const regions: Paper<BenchResult> = {
     };
     const bars = medianBars(
       results.flatMap(({ runs }) =>
-        runs.map((run) => ({ group: groupOf(run), name: run.algorithm, ms: run.latencyMs.p50 })),
+        runs.map((run) => latencyBar(groupOf(run), run.algorithm, latencyOf(run.latencyMs, 'p50'))),
       ),
     );
     const claims = ['write', 'read'].map((operation) => {
       const own = bars.filter(({ group }) => group === operation);
       return {
         published: `A ${operation} takes one round trip to a majority, here 30 ms, however slow the others are.`,
-        measured: `${own.map(({ name, ms }) => `${name}: ${showBar(ms)}`).join('; ')}.`,
+        measured: `${own.map((bar) => `${bar.name}: ${showBar(bar)}`).join('; ')}.`,
         agrees: own.every(({ ms }) => waitsFor(3, ms)),
       };
     });
     const [serial, pipelined] = [
-      msOf(bars, 'pipelining', 'raft:in-flight=1'),
-      msOf(bars, 'pipelining', 'raft'),
+      barOf(bars, 'pipelining', 'raft:in-flight=1'),
+      barOf(bars, 'pipelining', 'raft'),
     ];
     claims.push({
       published: 'Pipelining lowers the latency.',
       measured: `A write takes ${showBar(serial)} with one message in flight, and ${showBar(pipelined)} with many.`,
-      agrees: isShorter(pipelined, serial),
+      agrees: isShorter(pipelined.ms, serial.ms),
     });
     const settings = [
       layout,

@@ -1,7 +1,8 @@
 /** The Raft paper's experiment on how the election timeout affects an outage. */
+import { latencyOf } from '../../../measurement/latencies.ts';
 import { showBar } from '../../../output/charts/bar-chart.ts';
 import type { FailoverResult } from '../../failover/result.ts';
-import { type Claim, isShorter, msOf, type Paper } from './paper.ts';
+import { barOf, type Claim, isShorter, latencyBar, type Paper } from './paper.ts';
 
 const plainRaft = 'raft:pre-vote=off';
 /** A figure of ours agrees with a published one if it differs by at most this share. */
@@ -24,25 +25,27 @@ export const elections: Paper<FailoverResult> = {
     const trials = results[0]?.failovers[0]?.trials.length;
     const barsOf = (figure: Statistic) =>
       results.flatMap(({ conditions, failovers }) =>
-        failovers.map(({ algorithm, outageMs }) => ({
-          group: `timeout ${conditions.electionTimeoutMs.join('-')} ms`,
-          name: algorithm,
-          ms: outageMs[figure],
-        })),
+        failovers.map(({ algorithm, outageMs }) =>
+          latencyBar(
+            `timeout ${conditions.electionTimeoutMs.join('-')} ms`,
+            algorithm,
+            latencyOf(outageMs, figure),
+          ),
+        ),
       );
     const improves = (figure: Statistic, from: string, to: string) => {
-      const at = (range: string) => msOf(barsOf(figure), `timeout ${range} ms`, plainRaft);
+      const at = (range: string) => barOf(barsOf(figure), `timeout ${range} ms`, plainRaft);
       return {
         measured: `Without pre-vote, the ${figure === 'max' ? 'longest' : figure} outage is ${showBar(at(from))} with ${from} ms, and ${showBar(at(to))} with ${to} ms.`,
-        agrees: isShorter(at(to), at(from)),
+        agrees: isShorter(at(to).ms, at(from).ms),
       };
     };
     const matches = (figure: Statistic, range: string, publishedMs: number): Claim => {
-      const ms = msOf(barsOf(figure), `timeout ${range} ms`, plainRaft);
+      const bar = barOf(barsOf(figure), `timeout ${range} ms`, plainRaft);
       return {
         published: `With a timeout of ${range} ms, the ${figure} outage is ${publishedMs} ms.`,
-        measured: `Without pre-vote, the ${figure} of ${trials} trials is ${showBar(ms)}.`,
-        agrees: ms !== null && Math.abs(ms - publishedMs) <= tolerance * publishedMs,
+        measured: `Without pre-vote, the ${figure} of ${trials} trials is ${showBar(bar)}.`,
+        agrees: bar.ms !== null && Math.abs(bar.ms - publishedMs) <= tolerance * publishedMs,
       };
     };
     const claims = [

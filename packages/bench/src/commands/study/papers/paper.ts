@@ -1,5 +1,7 @@
 /** What `study --paper` knows about a published experiment, and how figures are taken from its results. */
+
 import { invariant } from '@quorate/core';
+import { failedMs } from '../../../measurement/latencies.ts';
 import { longestOutageMs } from '../../../measurement/outages.ts';
 import type { RunResult } from '../../../measurement/result.ts';
 import { groupedBy, median } from '../../../measurement/samples.ts';
@@ -36,17 +38,25 @@ export function medianBars(samples: readonly Bar[]): Bar[] {
     const all = alike.map((sample) => sample.ms ?? Number.POSITIVE_INFINITY);
     const finite = (ms: number): Bar['ms'] => (Number.isFinite(ms) ? ms : null);
     return {
-      ...alike[0],
+      ...(alike.find(({ isNullFailed }) => isNullFailed) ?? alike[0]),
       ms: finite(median(all)),
       rangeMs: [finite(Math.min(...all)), finite(Math.max(...all))],
     };
   });
 }
 
-export function msOf(bars: readonly Bar[], group: string, name: string): Bar['ms'] {
+export function latencyBar(group: string, name: string, ms: number | null): Bar {
+  return ms === failedMs ? { group, name, ms: null, isNullFailed: true } : { group, name, ms };
+}
+
+export function barOf(bars: readonly Bar[], group: string, name: string): Bar {
   const bar = bars.find((one) => one.group === group && one.name === name);
   invariant(bar !== undefined, `the experiment has measured ${name} in ${group}`);
-  return bar.ms;
+  return bar;
+}
+
+export function msOf(bars: readonly Bar[], group: string, name: string): Bar['ms'] {
+  return barOf(bars, group, name).ms;
 }
 
 export function isShorter(ms: Bar['ms'], otherMs: Bar['ms']): boolean {

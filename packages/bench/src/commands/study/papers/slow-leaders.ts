@@ -1,9 +1,19 @@
 /** The experiments with which QuePaxa argues against timeouts: delays that move, a slow leader, and short timeouts. */
+import { latencyOf } from '../../../measurement/latencies.ts';
 import type { BenchResult, RunResult } from '../../../measurement/result.ts';
-import { type Bar, showBarAndRange } from '../../../output/charts/bar-chart.ts';
+import { showBarAndRange } from '../../../output/charts/bar-chart.ts';
 import { showCost, showCount } from '../../../platform/numbers.ts';
 import { medianOf } from '../../../runner/run/medians.ts';
-import { type Claim, isShorter, medianBars, msOf, outageBar, type Paper, showSeeds } from './paper.ts';
+import {
+  type Claim,
+  isShorter,
+  latencyBar,
+  medianBars,
+  msOf,
+  outageBar,
+  type Paper,
+  showSeeds,
+} from './paper.ts';
 
 /** Roughly those between Tokyo, Mumbai, Singapore, Ireland and São Paulo. Their mean is the paper's 180 ms. */
 const roundTripsMs = [
@@ -38,10 +48,10 @@ const comparable = 1.1;
 
 const nameOf = ({ algorithm }: RunResult): string => algorithm.replace(/:.*/, '');
 
-function msIn(run: RunResult): Bar['ms'] {
+function msIn(run: RunResult): number | null {
   const [fault] = run.faults;
-  if (fault === undefined) return run.latencyMs.p50;
-  return fault.kind === 'leader-kill' ? outageBar(run).ms : (fault.during?.p50Ms ?? null);
+  if (fault === undefined) return latencyOf(run.latencyMs, 'p50');
+  return fault.kind === 'leader-kill' ? outageBar(run).ms : latencyOf(fault.during, 'p50Ms');
 }
 
 export const slowLeaders: Paper<BenchResult> = {
@@ -58,7 +68,7 @@ export const slowLeaders: Paper<BenchResult> = {
     const samples = Object.keys(experiments).flatMap((group, at) =>
       (results[at]?.runs ?? []).map((run) => ({ group, name: nameOf(run), run })),
     );
-    const bars = medianBars(samples.map(({ group, name, run }) => ({ group, name, ms: msIn(run) })));
+    const bars = medianBars(samples.map(({ group, name, run }) => latencyBar(group, name, msIn(run))));
     const shown = (group: Experiment, names: readonly string[]): string =>
       bars
         .filter((bar) => bar.group === group && names.includes(bar.name))

@@ -19,10 +19,14 @@
     return value >= 1e3 ? `${+(value / 1e3).toFixed(1)}k` : String(value);
   };
   const showMs = (value) => {
+    if (value === Infinity) return 'failed';
     if (value >= 1000) return `${+(value / 1000).toPrecision(3)} s`;
     return `${+value.toPrecision(3)} ms`;
   };
   const showTime = (seconds) => `${+seconds.toFixed(2)} s`;
+
+  /** A percentile that falls among failed operations ranks above all others. */
+  const latencyOf = (slice, name) => (slice.amongFailed?.includes(name) ? Infinity : slice[name]);
 
   /** A slice ends where the next begins, the last one with the run; one too short to tell a rate is left out. */
   const columnsOf = (run) => {
@@ -33,8 +37,8 @@
     return {
       slices,
       throughput: slices.map(({ ok, atMs, untilMs }) => (ok * 1000) / (untilMs - atMs)),
-      p50: slices.map(({ p50Ms }) => p50Ms),
-      p99: slices.map(({ p99Ms }) => p99Ms),
+      p50: slices.map((slice) => latencyOf(slice, 'p50Ms')),
+      p99: slices.map((slice) => latencyOf(slice, 'p99Ms')),
     };
   };
 
@@ -48,12 +52,18 @@
       run.clients === runs[at].clients && run.workload === runs[at].workload ? [other] : [],
     );
     const latencies = alike.flatMap((other) => [...columns[other].p50, ...columns[other].p99]);
-    const measured = latencies.filter((value) => value > 0);
+    const measured = latencies.filter((value) => value > 0 && value < Infinity);
+    const [low, high] =
+      measured.length === 0 ? [1, 10] : [lowest(measured) / 1.6, Math.max(highest(measured) * 1.5, 10)];
+    // Failed operations are drawn at a level of their own, above the measured latencies.
+    const above = (share) => high * (high / low) ** share;
+    const failedAt = latencies.includes(Infinity) ? above(0.14) : undefined;
     return {
       seconds: [0, highest(alike.map((other) => runs[other].durationSeconds))],
       throughput: [0, (highest(alike.flatMap((other) => columns[other].throughput)) || 1) * 1.06],
-      latency:
-        measured.length === 0 ? [1, 10] : [lowest(measured) / 1.6, Math.max(highest(measured) * 1.5, 10)],
+      latency: [low, failedAt === undefined ? high : above(0.2)],
+      latencyTicks: [...latencySplits([low, high]), ...(failedAt === undefined ? [] : [failedAt])],
+      failedAt,
     };
   };
 
@@ -193,9 +203,7 @@
         size: axisWidth,
         gap: 4,
         space: 28,
-        ...(kind === 'latency'
-          ? { splits: () => latencySplits(scales.latency), filter: (_, splits) => splits }
-          : {}),
+        ...(kind === 'latency' ? { splits: () => scales.latencyTicks, filter: (_, splits) => splits } : {}),
         values: (_, splits) => splits.map((value) => (value === null ? '' : showValue(value))),
       },
     ];
@@ -268,7 +276,7 @@
       return {
         slices,
         y: { distr: 3, log: 10, range: scales.latency },
-        values: [p50, p99],
+        values: [p50, p99].map((line) => line.map((value) => (value === Infinity ? scales.failedAt : value))),
         lines: [series('p50', 'p50', slices), series('p99', 'p99', slices, { dash: dashOf('5 3') })],
         words: (idx) => `p50 ${ms(p50[idx])}, p99 ${ms(p99[idx])}`,
       };
@@ -314,7 +322,11 @@
         x: { time: false, range: scales.seconds },
         y,
       },
-      axes: axes(kind, scales, kind === 'latency' ? showMs : showCount),
+      axes: axes(
+        kind,
+        scales,
+        kind === 'latency' ? (ms) => showMs(ms === scales.failedAt ? Infinity : ms) : showCount,
+      ),
       series: [{}, ...lines],
       plugins: [faultLayer(run, { withLabels: isThroughput })],
       hooks: { setCursor: [showReadout(kind, at, slices, words)] },
