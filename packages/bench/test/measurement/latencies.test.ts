@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { systemClock } from '@quorate/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { latencyBar, medianBars } from '../../src/commands/study/papers/paper.ts';
@@ -81,7 +82,7 @@ test.each([true, false])(
     const meter = new LoadMeter();
     meter.begin(0);
     let nowMs = 0;
-    const clock = { nowMs: () => nowMs, after: () => ({ cancel() {} }) };
+    const clock = { ...systemClock, nowMs: () => nowMs, after: () => ({ cancel() {} }) };
     const ignore = (): void => {};
     const workload = {
       next: ignore,

@@ -46,14 +46,14 @@ function policyFor(scripts: readonly Html[]): string {
 }
 
 /** Renders a result as an HTML page. The output is deterministic. */
-export function renderReport(stored: BenchResult): string {
-  const result = { ...stored, runs: stored.runs.map(withFailedPercentiles) };
+export function renderReport(result: BenchResult): string {
+  const runs = result.runs.map(withFailedPercentiles);
   const scripts = [inlineScript(chartLibrary.script()), inlineScript(ownAsset('charts.js'))];
   const styles = trustedMarkup(
     `${chartLibrary.style()}\n${ownAsset('chart.css')}\n${ownAsset('report.css')}`,
   );
-  const title = `Quorate bench: ${[...new Set(result.runs.map(({ algorithm }) => algorithm))].join(', ')}`;
-  const headline = headlineOf(result.runs);
+  const title = `Quorate bench: ${[...new Set(runs.map(({ algorithm }) => algorithm))].join(', ')}`;
+  const headline = headlineOf(runs);
   const page = html`<!doctype html>
 <html lang="en">
 <head>
@@ -71,22 +71,22 @@ export function renderReport(stored: BenchResult): string {
 <p class="when">${showMoment(result.startedAt)}</p>
 </header>
 <p class="headline ${headline.tone}">${wholeWords(headline.text)}</p>
-${result.runs.some(({ simulated }) => simulated) ? html`<p class="notice">Measured in ${simulatedNote}.</p>` : []}
-${stored.runs.some(countsOnlySurvivors) ? html`<p class="notice">In this result, ${survivorsNote}.</p>` : []}
-${verdictBanner(result.runs)}
-${summaryTable(result.runs)}
-${runNoise(result.runs).map((statement) => html`<p>${wholeWords(statement)}</p>`)}
-${latencyBreakdowns(result.runs).map(breakdownSection)}
-${comparisonSections(result.runs)}
-${costSection(result.runs)}
-${result.runs.map(runSection)}
-${costBreakdowns(result.runs).map(breakdownSection)}
+${runs.some(({ simulated }) => simulated) ? html`<p class="notice">Measured in ${simulatedNote}.</p>` : []}
+${result.runs.some(countsOnlySurvivors) ? html`<p class="notice">In this result, ${survivorsNote}.</p>` : []}
+${verdictBanner(runs)}
+${summaryTable(runs)}
+${runNoise(runs).map((statement) => html`<p>${wholeWords(statement)}</p>`)}
+${latencyBreakdowns(runs).map(breakdownSection)}
+${comparisonSections(runs)}
+${costSection(runs)}
+${runs.map(runSection)}
+${costBreakdowns(runs).map(breakdownSection)}
 ${limitSection(result.limits)}
 <noscript><p class="notice">The charts of single runs need JavaScript; every figure also stands in the tables.</p></noscript>
-${readingNotes(result.runs)}
+${readingNotes(runs)}
 ${provenance(result)}
 </main>
-<script type="application/json" id="result">${jsonForScript(stored)}</script>
+<script type="application/json" id="result">${jsonForScript(result)}</script>
 ${scripts}
 </body>
 </html>
