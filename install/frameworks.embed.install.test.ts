@@ -1,24 +1,28 @@
 /**
  * Each section of the guide on frameworks, followed in an empty folder: its blocks of code and its scripts run with the
- * tarball on Node 24. Needs Linux and the npm registry. `-t Nuxt` selects a framework.
+ * tarball on Node 24. Needs Linux, PostgreSQL, etcd and the npm registry. `-t Nuxt` selects a framework.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { root } from '../build/workspace.js';
+import { RealEtcd } from '../packages/consensus/test/platform/stores/etcd/real-etcd.ts';
 import type { App } from './app.ts';
+import {
+  blockOf,
+  type Room,
+  say,
+  scriptsOf,
+  stateOf,
+  writeProject,
+  writeShared,
+} from './frameworks/guide.ts';
+import { expectNoServerCode, writePage } from './frameworks/published.ts';
+import { testRecovery } from './frameworks/recovery.ts';
 import { patiently, Server } from './frameworks/server.ts';
 import { type Framework, frameworks, sharedFiles } from './frameworks/table.ts';
 import { npmInstall, Workshop } from './frameworks/workshop.ts';
-import { pageFiles } from './page-files.ts';
 import type { Usage } from './processes.ts';
-
-interface Room {
-  readonly count: number;
-  readonly last: string;
-}
 
 /** After this time, the guide's timer and job are due. */
 const delayMs = 5_000;
@@ -26,50 +30,12 @@ const { QUORATE_EDITS = '50' } = process.env;
 const edits = Number(QUORATE_EDITS);
 
 const workshop = new Workshop();
-const guide = readFileSync(join(root, 'docs/guides/frameworks.md'), 'utf8');
-const blockOf = (name: string): string => pageFiles().get(name) ?? expect.fail(`No block is ${name}.`);
-
-function scriptsOf({ name }: Framework): Record<'dev' | 'build' | 'start', string> {
-  const [, block] = guide.slice(guide.indexOf(`\n## ${name}\n`)).match(/^```json\n(.*?)^```/ms) ?? [];
-  return JSON.parse(`{${block}}`).scripts;
-}
-
-/** Saves a shared file as the framework's section says, after `edit`. */
-function writeShared(app: App, framework: Framework, name: string, edit = (code: string) => code): void {
-  const { usesSrc, importOf = (path) => path } = framework;
-  const code = edit(blockOf(name)).replaceAll(/(?<= from ')(@\/|\.)[^']+/g, importOf);
-  if (usesSrc) app.write(`src/${name}`, code.replace("folder: 'actors'", "folder: 'src/actors'"));
-  else app.write(name, code);
-}
 
 async function create(framework: Framework): Promise<App> {
-  const app = workshop.app(framework.name.toLowerCase());
-  const versions = (specifiers: readonly string[]) =>
-    Object.fromEntries(specifiers.map((specifier) => specifier.split(/(?<=.)@/)));
-  app.write('package.json', {
-    private: true,
-    type: 'module',
-    ...framework.manifest,
-    dependencies: {
-      ...versions([...framework.dependencies, 'pretty-ms@9']),
-      quorate: `file:${workshop.tarball}`,
-    },
-    devDependencies: versions([...framework.devDependencies, 'esbuild@*', '@types/node@24']),
-  });
-  for (const [name, content] of Object.entries(framework.template)) app.write(name, content);
-  for (const name of framework.files) app.write(name, blockOf(name));
-  for (const name of sharedFiles) writeShared(app, framework, name);
+  const app = workshop.app(framework.name.toLowerCase().replace(' ', '-'));
+  writeProject(app, framework, { quorate: `file:${workshop.tarball}`, pg: '8' });
   await app.run('npm', ...npmInstall);
   return app;
-}
-
-async function say(server: Server, id: string, text: string): Promise<number> {
-  return JSON.parse(await server.request('POST', `/rooms/${id}`, JSON.stringify({ text }))).count;
-}
-
-async function stateOf(server: Server, id: string): Promise<Room> {
-  for await (const state of server.events<Room>(`/rooms/${id}`)) return state;
-  throw new Error('The stream ended without an event.');
 }
 
 /** Removes each name as often as `others` has it. Both are sorted. */
@@ -78,80 +44,10 @@ function without(names: readonly string[], others: readonly string[]): string[] 
 }
 
 describe.each(frameworks.map((framework) => [framework.name, framework] as const))('%s', (_, framework) => {
-  const scripts = scriptsOf(framework);
+  const scripts = scriptsOf(framework.name);
   let app: App;
   beforeAll(async () => {
     app = await create(framework);
-  });
-
-  describe('in production', () => {
-    let deployed: App;
-    beforeAll(async () => {
-      await app.run('npm', 'exec', '--no', '--call', scripts.build);
-      deployed = workshop.deploy(app, framework.deployed);
-      if (!framework.deployed.includes('package-lock.json')) return;
-      // npm would keep esbuild, because it is also an optional peer.
-      await deployed.run('npm', ...npmInstall, '--omit=dev', '--omit=optional');
-    });
-
-    test('the build starts no cluster, and its output has no sources and no tools', () => {
-      expect(readdirSync(app.folder)).not.toContain('data');
-      const paths = readdirSync(deployed.folder, { recursive: true, encoding: 'utf8' });
-      const unwanted = /(^|\/)((room|tidy)\.ts|node_modules\/(esbuild|tsx|typescript))$/;
-      expect(paths.filter((path) => unwanted.test(path) && !path.includes('/quorate/examples/'))).toEqual([]);
-    });
-
-    test('after kill -9, a due timer and a pending job run without a request', async () => {
-      const data = workshop.data();
-      const first = await Server.start(deployed, scripts.start, data);
-      expect(await say(first, 'lobby', ' hello ')).toBe(1);
-      await first.kill();
-      expect(first.output()).not.toContain('Notice');
-      await sleep(delayMs);
-
-      const second = await Server.start(deployed, scripts.start, data);
-      await expect.poll(() => second.output(), patiently).toMatch(/Notice: lobby opened \d.*s ago/);
-      await expect.poll(() => second.output(), patiently).toMatch(/Notice: lobby fell quiet \d.*s ago/);
-      expect(await stateOf(second, 'lobby')).toEqual({ count: 1, last: 'hello' });
-    });
-
-    test('SIGTERM ends it within five seconds despite a stream and an unused connection, and no acknowledged call is lost', async ({
-      annotate,
-    }) => {
-      const data = workshop.data();
-      const first = await Server.start(deployed, scripts.start, data);
-      await first.preconnect();
-      let acknowledged = await say(first, 'lobby', 'hello');
-      let streamed = 0;
-      let isStopping = false;
-      const reader = (async () => {
-        for await (const { count } of first.events<Room>('/rooms/lobby')) streamed = count;
-      })().then(() => 'the stream has ended', String);
-      // Each writes until the shutdown rejects a call.
-      const writers = Array.from({ length: 4 }, async () => {
-        for (;;) {
-          const count = await say(first, 'lobby', 'again').catch(() => undefined);
-          if (count !== undefined) acknowledged = Math.max(acknowledged, count);
-          else if (isStopping) return;
-        }
-      });
-      onTestFinished(() => {
-        isStopping = true;
-      });
-      const streaming = expect.poll(() => streamed, patiently).toBeGreaterThan(20);
-      expect(await Promise.race([reader, streaming.then(() => 'streaming')])).toBe('streaming');
-
-      isStopping = true;
-      const startedAtMs = performance.now();
-      await first.stop();
-      const tookMs = Math.round(performance.now() - startedAtMs);
-      await Promise.all([reader, ...writers]);
-      expect(tookMs).toBeLessThan(5_000);
-
-      const { count } = await stateOf(await Server.start(deployed, scripts.start, data), 'lobby');
-      expect(count).toBeGreaterThanOrEqual(acknowledged);
-      await annotate(`ended after ${tookMs} ms, with ${acknowledged} calls acknowledged and ${count} stored`);
-    });
   });
 
   describe('in development', () => {
@@ -248,4 +144,122 @@ describe.each(frameworks.map((framework) => [framework.name, framework] as const
       expect(server.output()).not.toContain('MaxListenersExceededWarning');
     });
   });
+
+  // This comes last, because it deletes the project.
+  describe('in production', () => {
+    let deployed: App;
+    let builtFiles: string[];
+    beforeAll(async () => {
+      writePage(app, framework);
+      await app.run('npm', 'exec', '--no', '--call', scripts.build);
+      builtFiles = readdirSync(app.folder);
+      deployed = workshop.deploy(app, [...framework.deployed, framework.served ?? []].flat());
+      workshop.delete(app);
+      if (!framework.deployed.includes('package-lock.json')) return;
+      // npm would keep esbuild, because it is also an optional peer.
+      await deployed.run('npm', ...npmInstall, '--omit=dev', '--omit=optional');
+    });
+
+    test('the build starts no cluster, and its output has no sources and no tools', () => {
+      expect(builtFiles).not.toContain('data');
+      const paths = readdirSync(deployed.folder, { recursive: true, encoding: 'utf8' });
+      const unwanted = /(^|\/)((room|tidy)\.ts|node_modules\/(esbuild|tsx|typescript))$/;
+      expect(paths.filter((path) => unwanted.test(path) && !path.includes('/quorate/examples/'))).toEqual([]);
+    });
+
+    test.runIf(framework.served)(
+      'nothing that it serves has text of an actor, a task or a step',
+      async () => {
+        await expectNoServerCode(
+          deployed,
+          framework,
+          await Server.start(deployed, scripts.start, workshop.data()),
+        );
+      },
+    );
+
+    testRecovery({
+      app: () => deployed,
+      line: scripts.start,
+      data: () => workshop.data(),
+      write: (server) => say(server, 'lobby', 'hello'),
+    });
+
+    test('after kill -9, a due timer and a pending job run without a request', async () => {
+      const data = workshop.data();
+      const first = await Server.start(deployed, scripts.start, data);
+      expect(await say(first, 'lobby', ' hello ')).toBe(1);
+      await first.kill();
+      expect(first.output()).not.toContain('Notice');
+      await sleep(delayMs);
+
+      const second = await Server.start(deployed, scripts.start, data);
+      await expect.poll(() => second.output(), patiently).toMatch(/Notice: lobby opened \d.*s ago/);
+      await expect.poll(() => second.output(), patiently).toMatch(/Notice: lobby fell quiet \d.*s ago/);
+      expect(await stateOf(second, 'lobby')).toEqual({ count: 1, last: 'hello' });
+    });
+
+    test('SIGTERM ends it within five seconds despite a stream and an unused connection, and no acknowledged call is lost', async ({
+      annotate,
+    }) => {
+      const data = workshop.data();
+      const first = await Server.start(deployed, scripts.start, data);
+      await first.preconnect();
+      let acknowledged = await say(first, 'lobby', 'hello');
+      let streamed = 0;
+      let isStopping = false;
+      const reader = (async () => {
+        for await (const { count } of first.events<Room>('/rooms/lobby')) streamed = count;
+      })().then(() => 'the stream has ended', String);
+      // Each writes until the shutdown rejects a call.
+      const writers = Array.from({ length: 4 }, async () => {
+        for (;;) {
+          const count = await say(first, 'lobby', 'again').catch(() => undefined);
+          if (count !== undefined) acknowledged = Math.max(acknowledged, count);
+          else if (isStopping) return;
+        }
+      });
+      onTestFinished(() => {
+        isStopping = true;
+      });
+      const streaming = expect.poll(() => streamed, patiently).toBeGreaterThan(20);
+      expect(await Promise.race([reader, streaming.then(() => 'streaming')])).toBe('streaming');
+
+      isStopping = true;
+      const startedAtMs = performance.now();
+      await first.stop();
+      const tookMs = Math.round(performance.now() - startedAtMs);
+      await Promise.all([reader, ...writers]);
+      expect(tookMs).toBeLessThan(5_000);
+
+      const { count } = await stateOf(await Server.start(deployed, scripts.start, data), 'lobby');
+      expect(count).toBeGreaterThanOrEqual(acknowledged);
+      await annotate(`ended after ${tookMs} ms, with ${acknowledged} calls acknowledged and ${count} stored`);
+    });
+  });
+});
+
+test('with etcd in place of PostgreSQL, a server exits after a restore', async () => {
+  const framework = frameworks.find(({ name }) => name === 'Fastify') ?? expect.fail();
+  const { build, start } = scriptsOf(framework.name);
+  const app = workshop.app('etcd');
+  writeProject(app, framework, {
+    quorate: `file:${workshop.tarball}`,
+    '@grpc/grpc-js': '1',
+    protobufjs: '8',
+  });
+  const onEtcd = (code: string) => code.replace('{ postgres }', '{ etcd: JSON.parse(postgres) }');
+  writeShared(app, framework, 'lib/quorate.ts', onEtcd);
+  await app.run('npm', ...npmInstall);
+  await app.run('npm', 'exec', '--no', '--call', build);
+
+  await using etcd = await RealEtcd.start();
+  const store = { QUORATE_DATABASE_URL: JSON.stringify(etcd.newPrefix()) };
+  const server = await Server.start(app, start, store);
+  await say(server, 'lobby', 'kept');
+  const backup = await etcd.save();
+  await say(server, 'lobby', 'lost');
+  await etcd.restore(backup);
+  expect(await server.exitCode()).toBe(1);
+  expect(await stateOf(await Server.start(app, start, store), 'lobby')).toEqual({ count: 1, last: 'kept' });
 });

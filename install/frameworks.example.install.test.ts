@@ -1,13 +1,17 @@
 /** The Next.js example, copied from the installed package. Needs the npm registry, PostgreSQL and Chromium. */
+import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { useBrowser } from '../examples/browse-example.ts';
 import { RealPostgres } from '../packages/consensus/test/platform/stores/postgres/real-postgres.ts';
 import type { App } from './app.ts';
+import { filesWith } from './frameworks/published.ts';
+import { testRecovery } from './frameworks/recovery.ts';
 import { Server } from './frameworks/server.ts';
 import { npmInstall, Workshop } from './frameworks/workshop.ts';
 
 const workshop = new Workshop();
 const visit = useBrowser();
+const line = 'next start --hostname 127.0.0.1';
 let app: App;
 
 beforeAll(async () => {
@@ -19,7 +23,7 @@ beforeAll(async () => {
 
 test("two instances on PostgreSQL with rows show each other's lines, and the summary by the timer's job", async () => {
   await using postgres = await RealPostgres.start();
-  const serve = () => Server.start(app, 'next start --hostname 127.0.0.1', { DATABASE_URL: postgres.url });
+  const serve = () => Server.start(app, line, { DATABASE_URL: postgres.url });
   const [one, other] = await Promise.all([serve(), serve()]);
   const [ann, bob] = [await visit(one.url, 'Ann'), await visit(other.url, 'Bob')];
 
@@ -42,4 +46,20 @@ test("two instances on PostgreSQL with rows show each other's lines, and the sum
   const { QUORATE_SCREENSHOT: path } = process.env;
   if (path !== undefined) await ann.screenshot({ path });
   await one.stop();
+});
+
+test('no static file has text of the actor or the task', () => {
+  for (const text of ['The summary has failed', 'ListFormat(']) {
+    expect(filesWith(join(app.folder, '.quorate'), text), text).not.toEqual([]);
+    expect(filesWith(join(app.folder, '.next/static'), text), text).toEqual([]);
+  }
+});
+
+testRecovery({
+  app: () => app,
+  line,
+  data: () => workshop.data(),
+  variable: 'DATABASE_URL',
+  // The page reads the room. The start has written to the database, which is enough for a restore to lose something.
+  write: (server) => server.request('GET', '/'),
 });

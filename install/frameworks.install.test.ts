@@ -1,6 +1,6 @@
 /**
  * The guides on testing and on frameworks, followed in empty folders: their blocks of code are saved as files and run
- * with the tarball. The sections on `embed` have their own file. Needs the npm registry. `npm run test:install` runs it.
+ * with the tarball. The sections on `embed` have their own file. Needs PostgreSQL and the npm registry. `npm run test:install` runs it.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../build/workspace.js';
 import { App } from './app.ts';
+import { testRecovery } from './frameworks/recovery.ts';
 import { Server } from './frameworks/server.ts';
 import { pageFiles } from './page-files.ts';
 import { pack } from './sources.ts';
@@ -73,13 +74,25 @@ describe('Jest', () => {
   });
 });
 
-test('Express exits after SIGTERM, and has its keys at the next start', async () => {
+describe('Express', () => {
   const app = newApp('express');
-  await install(app, 'express@5');
-  copyFromManual(app, 'server.mjs');
-  const first = await Server.start(app, 'node server.mjs', { DATA_DIRECTORY: 'data' });
-  await first.request('PUT', '/keys/user', '{"name":"Ann"}');
-  expect(await first.stop()).toBe(0);
-  const second = await Server.start(app, 'node server.mjs', { DATA_DIRECTORY: 'data' });
-  expect(await second.request('GET', '/keys/user')).toBe('{"name":"Ann"}');
+  const line = 'node server.mjs';
+  const data = () => ({ DATA_DIRECTORY: mkdtempSync(join(folder, 'data-')) });
+  const write = (server: Server) => server.request('PUT', '/keys/user', '{"name":"Ann"}');
+
+  beforeAll(async () => {
+    await install(app, 'express@5 pg@8');
+    copyFromManual(app, 'server.mjs');
+  });
+
+  test('it exits after SIGTERM, and has its keys at the next start', async () => {
+    const directory = data();
+    const first = await Server.start(app, line, directory);
+    await write(first);
+    expect(await first.stop()).toBe(0);
+    const second = await Server.start(app, line, directory);
+    expect(await second.request('GET', '/keys/user')).toBe('{"name":"Ann"}');
+  });
+
+  testRecovery({ app: () => app, line, data, write });
 });

@@ -31,13 +31,20 @@ export class Server {
       });
   }
 
-  /** Runs a line of shell with a free port in `PORT`. It waits until that accepts connections, but sends no request. */
-  static async start(app: App, line: string, environment: NodeJS.ProcessEnv): Promise<Server> {
+  /** Runs a line of shell with a free port in `PORT`. */
+  static async launch(app: App, line: string, environment: NodeJS.ProcessEnv): Promise<Server> {
     const [port = 0] = await freePorts(1);
     const address = { HOST: host, HOSTNAME: host, PORT: String(port) };
     const server = new Server(app.startScript(line, { ...address, ...environment }), port);
     onTestFinished(() => server.kill());
     onTestFailed(() => console.log(`${line} printed:\n${server.output().slice(-8_000)}`));
+    return server;
+  }
+
+  /** Launches a server, and waits until its port accepts connections, but sends no request. */
+  static async start(app: App, line: string, environment: NodeJS.ProcessEnv): Promise<Server> {
+    const server = await Server.launch(app, line, environment);
+    const port = Number(new URL(server.url).port);
     await expect.poll(async () => server.#hasExited() || (await accepts(port)), patiently).toBe(true);
     expect(server.#hasExited(), `${line} has exited`).toBe(false);
     return server;
@@ -71,9 +78,16 @@ export class Server {
   }
 
   /** Sends SIGTERM, and resolves with the exit code. */
-  async stop(): Promise<number | null> {
+  stop(): Promise<number | null> {
     this.#child.kill();
-    await this.#exited;
+    return this.exitCode();
+  }
+
+  /** Waits until it has exited. @returns null if a signal has ended it */
+  async exitCode(): Promise<number | null> {
+    await expect
+      .poll(() => this.#hasExited(), { ...patiently, interval: 20, message: 'the exit' })
+      .toBe(true);
     return this.#child.exitCode;
   }
 

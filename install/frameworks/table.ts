@@ -17,6 +17,10 @@ export interface Framework {
   readonly importOf?: (path: string) => string;
   /** What is deployed. With `package-lock.json`, the production dependencies are installed beside it. */
   readonly deployed: readonly string[];
+  /** The folder of its output whose files it serves to anyone. */
+  readonly served?: string;
+  /** A page whose code on the server imports the actor, the task and the workflow. */
+  readonly page?: Readonly<Record<string, string>>;
   /** Keeps the development server on loopback, at the port of the test. */
   readonly devFlags?: string;
   /** Whether the development server replaces its thread or process after an edit of an actor. */
@@ -30,6 +34,8 @@ export const sharedFiles = [
   'lib/quorate.ts',
   'lib/rooms.ts',
 ];
+
+export const nativeTask = 'actors/thumbnail.ts';
 
 const besideOutput = ['.quorate', 'package.json', 'package-lock.json'];
 const withAlias = {
@@ -52,6 +58,14 @@ export const frameworks: readonly Framework[] = [
     },
     files: ['next.config.mjs', 'instrumentation.ts', 'lib/start.ts', 'app/rooms/[id]/route.ts'],
     deployed: ['.next/standalone'],
+    served: '.next/static',
+    page: {
+      'app/page.jsx': `
+        import order from '../actors/order';
+        import { quorate } from '../lib/quorate';
+        export const dynamic = 'force-dynamic';
+        export default async () => <p>Rooms of {Object.keys({ ...(await quorate.open()), ...order }).length}</p>;`,
+    },
     devFlags: '--hostname $HOST',
   },
   {
@@ -72,6 +86,12 @@ export const frameworks: readonly Framework[] = [
     files: ['server/plugins/quorate.ts', 'server/routes/rooms/[id].ts'],
     importOf: (path) => path.replace('@/', '~~/'),
     deployed: ['.output'],
+    served: '.output/public',
+    page: {
+      'server/middleware/page.ts': `
+        import order from '~~/actors/order';
+        export default defineEventHandler((event) => { event.context.order = order; });`,
+    },
     restarts: true,
     devFlags: '--host $HOST --port $PORT',
   },
@@ -98,6 +118,14 @@ export const frameworks: readonly Framework[] = [
     usesSrc: true,
     importOf: (path) => path.replace('@/lib/tidy', '#lib/tidy.js'),
     deployed: ['build', ...besideOutput],
+    served: 'build/client',
+    page: {
+      'src/routes/+page.svelte': '<script>let { data } = $props();</script><p>Rooms of {data.count}</p>',
+      'src/routes/+page.server.js': `
+        import { quorate } from '#lib/quorate.js';
+        import order from '../actors/order';
+        export const load = async () => ({ count: Object.keys({ ...(await quorate.open()), ...order }).length });`,
+    },
     devFlags: '--host $HOST --port $PORT',
   },
   {
@@ -139,6 +167,15 @@ export const frameworks: readonly Framework[] = [
     devDependencies: ['tsx@4'],
     template: { 'tsconfig.json': { compilerOptions: withAlias } },
     files: ['server.ts'],
+    restarts: true,
+    deployed: ['dist', ...besideOutput],
+  },
+  {
+    name: 'Other frameworks',
+    dependencies: ['hono@4', '@hono/node-server@1'],
+    devDependencies: ['tsx@4'],
+    template: { 'tsconfig.json': { compilerOptions: withAlias } },
+    files: ['hono.ts'],
     restarts: true,
     deployed: ['dist', ...besideOutput],
   },

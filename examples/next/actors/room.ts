@@ -1,10 +1,11 @@
 /** A room that keeps its latest lines. After ten quiet seconds, a job sums up the conversation. */
-import { defineDurableActor } from 'quorate/services';
+import { defineDurableActor, taskUrl } from 'quorate/services';
 import { authorLengthMax, type Line, textLengthMax } from '@/lib/lines';
+import type summarize from './summarize';
 
 export default defineDurableActor({
   state: { lines: [] as Line[], count: 0, summary: '' },
-  tasks: { summarize: new URL('./summarize.ts', import.meta.url) },
+  tasks: { summarize: taskUrl<typeof summarize>('./summarize.ts', import.meta.url) },
   methods: {
     say({ state, nowMs, setTimer }, author: string, text: string) {
       const line = {
