@@ -226,6 +226,8 @@ export interface ProtocolStatus {
   readonly snapshotIndex: LogIndex;
   /** Whether the protocol is quiesced: ticks change nothing until another input arrives. Default: false. */
   readonly rests?: boolean;
+  /** @internal When this node last sent committed entries to a peer that lacked more of them than fit into the message. */
+  readonly backlogSentAtMs?: number | undefined;
 }
 
 /**

@@ -97,15 +97,25 @@ test('a probe is checked, and without one the message is that of earlier release
 describe('the successors', () => {
   type Follower = { readonly appliedIndex?: number; readonly role?: string; readonly mayLead?: boolean };
 
-  /** Node `a` is slow, and leads two groups whose transfers all fail. @returns the targets, by second */
-  function transfersOf(followers: Record<string, Follower>, seconds: number, names = 'abc') {
+  interface Leader {
+    readonly names?: string;
+    /** The groups that it leads. By default it keeps two, as if all transfers failed. */
+    readonly groupsAt?: (second: number) => readonly number[];
+    readonly isSlowAt?: (second: number) => boolean;
+    readonly sendsSnapshot?: (group: number, second: number) => boolean;
+  }
+
+  /** Node `a` is slow. @returns the targets of its transfers, by second */
+  function transfersOf(followers: Record<string, Follower>, seconds: number, slow: Leader = {}) {
+    const { names = 'abc', groupsAt = () => [0, 1], isSlowAt = () => true, sendsSnapshot } = slow;
     const transfers: Record<number, string> = {};
     let second = 0;
     const of = (node: NodeId, { mayLead = true, ...status }: Follower = followers[node] ?? {}) =>
       new Succession({
         node,
         tuning: { heartbeatMs: 100, electionTimeoutMs: [500, 1_000], handsOverWhenSlow: true },
-        groups: () => [0, 1],
+        groups: () => groupsAt(second),
+        sendsSnapshot: (group) => sendsSnapshot?.(group, second) ?? false,
         statusOf: () =>
           ({
             role: 'follower',
@@ -125,7 +135,7 @@ describe('the successors', () => {
     const leader = of(a, { role: 'leader' });
     const rows = rowsOf('abc', { ab: 90, ac: 90 });
     for (; second <= seconds; second++) {
-      leader.review(disadvantageOf(a, [a, b, c], rows), rows, 1_000 * second);
+      leader.review(isSlowAt(second) ? disadvantageOf(a, [a, b, c], rows) : undefined, rows, 1_000 * second);
       for (const node of [b, c]) {
         const follower = of(node);
         follower.receive(a, leader.newsFor(node));
@@ -148,6 +158,38 @@ describe('the successors', () => {
   );
 
   test('of a placed group must be faster within that group', () => {
-    expect(transfersOf({}, 30, 'ab')).toEqual({});
+    expect(transfersOf({}, 30, { names: 'ab' })).toEqual({});
+  });
+
+  test('get a group only after its snapshot has been sent, and the others at once', () => {
+    const groupsAt = (second: number) => (second <= 3 ? [0, 1] : [0]);
+    const sendsSnapshot = (group: number, second: number) => group === 0 && second < 40;
+    expect(transfersOf({}, 52, { groupsAt, sendsSnapshot })).toEqual({ 3: 'b', 52: 'b' });
+  });
+
+  test.each([
+    [590, 12],
+    [610, 3],
+  ])('of a leader that is slow again after %i s get its groups %i s later', (againAt, wait) => {
+    const isSlowAt = (second: number) => second <= 3 || second >= againAt;
+    expect(transfersOf({}, againAt + wait, { isSlowAt })).toEqual({ 3: 'bc', [againAt + wait]: 'bc' });
+  });
+
+  test('get each new group of a member that stays slow after the first wait, which is not counted', () => {
+    const groupsAt = (second: number) => (second % 20 <= 3 || second >= 60 ? [Math.floor(second / 20)] : []);
+    const isSlowAt = (second: number) => second !== 59;
+    expect(transfersOf({}, 72, { groupsAt, isSlowAt })).toEqual({ 3: 'b', 23: 'b', 43: 'b', 72: 'b' });
+  });
+
+  test('get new groups that arrive so often that the slow member always leads one', () => {
+    const groupsAt = (second: number) => [Math.floor(second / 4)];
+    const seconds = Object.keys(transfersOf({}, 30, { groupsAt })).map(Number);
+    expect(new Set(seconds.map((second) => groupsAt(second)[0]))).toEqual(new Set([0, 1, 2, 3, 4, 5, 6, 7]));
+  });
+
+  test('are asked less and less often for a new group whose transfers fail', () => {
+    const groupsAt = (second: number) => (second === 0 ? [] : [0]);
+    const seconds = Object.keys(transfersOf({}, 70, { groupsAt })).map(Number);
+    expect(seconds).toEqual([4, 6, 8, 12, 14, 16, 29, 31, 33]);
   });
 });

@@ -93,6 +93,7 @@ class Members extends World {
 /** The script begins when `a` leads all groups, and the members know their usual round trips. */
 async function play(options: Options, script: (run: Members) => Promise<void>): Promise<void> {
   const run = new Members({ seed: 1 });
+  run.disksHaveSize = true;
   const played = async (): Promise<void> => {
     for (const name of names) run.routes.delay(name, name === 'a' ? (options.distanceMs ?? 0) : 0);
     await Promise.all(names.map((name) => run.startMember(name, options)));
@@ -167,6 +168,39 @@ test('a chosen leader that has recovered hands over when it is slow again', () =
     await run.sleep(7_000);
     expect(run.leads[0]).toBe(0);
   }));
+
+test('a member that stays slow gives up each new group after the first wait', () =>
+  play({}, async (run) => {
+    run.routes.delay('a', 100);
+    await run.sleep(7_000);
+    for (let round = 0; round < 3; round++) {
+      for (const name of names) await run.cluster.openGroup(`${name}${round}`, { stateMachine: 'counter' });
+      await run.sleep(1_000);
+      expect(run.leads[0]).toBe(1);
+      await run.sleep(4_000);
+      expect(run.leads[0]).toBe(0);
+    }
+  }));
+
+test.each<[string, (run: Members) => unknown]>([
+  ['is low on disk space', (run) => Object.assign(run.machine('c').disk, { fullFolder: '/data' })],
+  [
+    'has a slow disk',
+    async (run) => {
+      run.machine('c').drive.slowSyncs = { folder: '/data', ms: 1_200 };
+      await run.write({ perSecond: 2, seconds: 3 });
+      await run.sleep(5_000);
+    },
+  ],
+])('a member that %s gets none of the groups of a slow leader', (problem, fault) =>
+  play({ groups: 4 }, async (run) => {
+    await fault(run);
+    expect((await run.cluster.health({})).problems).toEqual([expect.stringContaining(`node c ${problem}`)]);
+    run.routes.delay('a', 100);
+    await run.sleep(7_000);
+    expect(run.leads).toEqual([0, 4, 0]);
+  }),
+);
 
 test.each([500, 4_000])('a rolling restart with pauses of %i ms gives a slow member nothing', (pauseMs) =>
   play({ groups: 4 }, async (run) => {

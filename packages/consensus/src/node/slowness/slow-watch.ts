@@ -15,12 +15,20 @@ import {
 } from './rule.ts';
 import { Succession, type SuccessionParts } from './succession.ts';
 
+/** What a replica does to bring another one up to date, or to get there itself. See `Replica`. */
+interface CatchUp {
+  readonly exchange: { readonly isSending: boolean; readonly chunkAtMs: number };
+  readonly run: { readonly backlogSentAtMs: number };
+}
+
 export interface SlowWatchParts extends Omit<SuccessionParts, 'quorumRoundTripMs'> {
   readonly seed: number;
   /** The members of the cluster. */
   readonly members: () => readonly NodeId[];
   /** False for a member of 0.6.0 or earlier, which would reject the whole message. */
   readonly readsProbes: (peer: NodeId) => boolean;
+  /** @internal */
+  readonly catchUpOf: (group: number) => CatchUp | undefined;
 }
 
 /** A report counts for so many of the longest election timeouts. */
@@ -29,6 +37,8 @@ const freshTimeouts = 2;
 const lingerTimeouts = 10;
 /** In heartbeats. Nine rounds then drift by more than a heartbeat. */
 const jitterMax = 0.3;
+/** A delay shows in the round trips for so many heartbeats: nine rounds of samples, and two to report them. */
+const echoHeartbeats = 11 * (2 + jitterMax);
 
 export class SlowWatch {
   readonly succession: Succession;
@@ -41,12 +51,19 @@ export class SlowWatch {
   #rows: TripRows = new Map();
   #slowSinceMs: number | undefined;
   #trafficMs = Number.NEGATIVE_INFINITY;
+  #reviewedMs = Number.NEGATIVE_INFINITY;
   #problem: string | undefined;
 
   constructor(parts: SlowWatchParts) {
     this.#parts = parts;
     this.#random = seededRandom(parts.seed);
-    this.succession = new Succession({ ...parts, quorumRoundTripMs: () => this.quorumRoundTripMs });
+    this.succession = new Succession({
+      ...parts,
+      // The writes of further groups would take a share of the line from the catch-up.
+      mayLead: () => parts.mayLead() && !this.#carries(anyDataAtMs),
+      sendsSnapshot: (group) => this.#sendsSnapshot(group),
+      quorumRoundTripMs: () => this.quorumRoundTripMs,
+    });
   }
 
   /** Set while this node is slow: the rest of a sentence that begins with its name. */
@@ -102,6 +119,7 @@ export class SlowWatch {
 
   /** To be called before each round of probes. @param peers the nodes that share a group with this one */
   review(peers: ReadonlySet<NodeId>, nowMs: number): void {
+    this.#reviewedMs = nowMs;
     this.#rows = this.#freshRows(peers, nowMs);
     const slowness = this.#slowness();
     this.#slowSinceMs = slowness && (this.#slowSinceMs ?? nowMs);
@@ -134,8 +152,46 @@ export class SlowWatch {
     const disadvantage = disadvantageOf(node, members(), this.#rows);
     if (disadvantage === undefined) return undefined;
     const usualMs = majorityMs(node, members(), (peer) => this.#peers.get(peer)?.trip.usualMs);
-    return hasSlowedDown(disadvantage, usualMs) ? disadvantage : undefined;
+    if (!hasSlowedDown(disadvantage, usualMs)) return undefined;
+    return this.#isExplainedByCatchUp() ? undefined : disadvantage;
   }
+
+  /**
+   * Probes wait behind the data of a catch-up. They can still show that this node has recovered, but not that it has become
+   * slow. A backlog that appears after the delay is no explanation, because a slow leader makes its followers lag.
+   */
+  #isExplainedByCatchUp(): boolean {
+    if (this.#problem !== undefined) return false;
+    return this.#carries(this.#slowSinceMs === undefined ? anyDataAtMs : chunkAtMs);
+  }
+
+  /** Any group counts, because all groups of a node share its line. */
+  #carries(dataAtMs: (catchUp: CatchUp) => number): boolean {
+    const { groups, catchUpOf } = this.#parts;
+    return [...groups()].some((group) => {
+      const catchUp = catchUpOf(group);
+      return catchUp !== undefined && this.#isRecent(dataAtMs(catchUp));
+    });
+  }
+
+  /** After the last chunk, the receiver still needs the entries that follow the snapshot. */
+  #sendsSnapshot(group: number): boolean {
+    const exchange = this.#parts.catchUpOf(group)?.exchange;
+    return exchange !== undefined && (exchange.isSending || this.#isRecent(exchange.chunkAtMs));
+  }
+
+  /** Whether the current round trips can include a delay of that time. */
+  #isRecent(atMs: number): boolean {
+    return atMs > this.#reviewedMs - echoHeartbeats * this.#parts.tuning.heartbeatMs;
+  }
+}
+
+function chunkAtMs({ exchange }: CatchUp): number {
+  return exchange.chunkAtMs;
+}
+
+function anyDataAtMs({ exchange, run }: CatchUp): number {
+  return Math.max(exchange.chunkAtMs, run.backlogSentAtMs);
 }
 
 function describe({ ownMs, best, bestMs }: Disadvantage): string {

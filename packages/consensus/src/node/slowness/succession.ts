@@ -23,6 +23,8 @@ export interface SuccessionParts {
   /** The groups that have a replica on this node. */
   readonly groups: () => Iterable<number>;
   readonly statusOf: (group: number) => GroupStatus | undefined;
+  /** @internal Such a group stays, because a successor would send its own snapshot from the first byte. */
+  readonly sendsSnapshot?: (group: number) => boolean;
   /** See `LeadTransfer.handOver`. */
   readonly transfer: (group: number, to: NodeId) => void;
   /** False while this node would be a bad leader for a reason that round trips do not show. */
@@ -52,6 +54,11 @@ export class Succession {
   /** The groups that an operator has moved to a peer, until that is told. */
   readonly #untold = new Map<NodeId, Set<number>>();
   readonly #handOversMs: number[] = [];
+  /**
+   * Set while this node is slow: the groups to which the back-off applies, for as long as it leads them. It led them when
+   * it became slow, so they may be the cause, or their transfer has been tried.
+   */
+  #backedOff: Set<number> | undefined;
   /** Set while this node is slow and leads. */
   #wait: { readonly sinceMs: number; attempts: number } | undefined;
   #offered: { readonly atMs: number; readonly offers: readonly Offer[] } | undefined;
@@ -96,17 +103,21 @@ export class Succession {
 
   /** @param slowness undefined unless this node is slow now */
   review(slowness: Disadvantage | undefined, rows: TripRows, nowMs: number): void {
-    const { tuning, quorumRoundTripMs } = this.#parts;
+    const { tuning, quorumRoundTripMs, sendsSnapshot } = this.#parts;
     const ownMs = quorumRoundTripMs() ?? Number.POSITIVE_INFINITY;
     for (const choice of this.#chosen.values()) choice.lowestMs = Math.min(choice.lowestMs, ownMs);
     if (nowMs - (this.#handOversMs[0] ?? nowMs) >= backOffWindowMs) this.#handOversMs.shift();
-    const leads = slowness && tuning.handsOverWhenSlow ? this.#leads(slowness, rows) : [];
+    const all = slowness && tuning.handsOverWhenSlow ? this.#leads(slowness, rows) : [];
+    this.#backedOff =
+      slowness &&
+      new Set(all.map(({ group }) => group).filter((group) => this.#backedOff?.has(group) ?? true));
+    const leads = all.filter(({ group }) => !sendsSnapshot?.(group));
     if (leads.length === 0) return this.#endWait();
     this.#wait ??= { sinceMs: nowMs, attempts: 0 };
     const wait = this.#wait;
     const [, electionTimeoutMs] = tuning.electionTimeoutMs;
-    let handOvers = this.#handOversMs.length;
-    for (const news of this.#news.values()) handOvers += news.handOvers;
+    const backsOff = leads.some(({ group }) => this.#backedOff?.has(group));
+    const handOvers = backsOff ? this.#handOversInCluster() : 0;
     // The peers get the last election timeout of the wait to reach the offered indexes.
     const offerAtMs = wait.sinceMs + patienceMs({ electionTimeoutMs, handOvers }) - electionTimeoutMs;
     if (wait.attempts === 0 && nowMs < offerAtMs) {
@@ -117,8 +128,14 @@ export class Succession {
     if (nowMs - this.#offered.atMs < electionTimeoutMs) return;
     this.#offered = undefined;
     if (!this.#transfer(leads, wait.attempts)) return;
-    if (wait.attempts === 0) this.#handOversMs.push(nowMs);
+    if (wait.attempts === 0 && backsOff) this.#handOversMs.push(nowMs);
     if (++wait.attempts === attemptsMax) this.#endWait();
+  }
+
+  #handOversInCluster(): number {
+    let handOvers = this.#handOversMs.length;
+    for (const news of this.#news.values()) handOvers += news.handOvers;
+    return handOvers;
   }
 
   #endWait(): void {
@@ -156,6 +173,7 @@ export class Succession {
       const to = ready[(targets.length + attempt) % ready.length];
       if (to === undefined) continue;
       transfer(group, to);
+      this.#backedOff?.add(group);
       targets.push(to);
     }
     if (targets.length === 0) return false;

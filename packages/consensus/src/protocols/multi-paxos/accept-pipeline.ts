@@ -117,6 +117,7 @@ function pumpPeer(
     for (const entry of last.entries) bytes += entryBytes(entry);
     if (peer.next <= state.chosenUpTo) notePiece(peer.rate, bytes, state.nowMs, state.options.heartbeatMs);
     const sentAtMs = state.nowMs;
+    if (batchEnd < state.chosenUpTo) state.backlogSentAtMs = sentAtMs;
     peer.flights.push({
       first: peer.next,
       last: batchEnd,
@@ -150,6 +151,7 @@ export function retransmit(state: MultiPaxosState, leading: Leading): void {
       if (state.nowMs - flight.sentAtMs < acceptCopyAfterMs(state, peer, flight)) continue;
       flight.sentAtMs = state.nowMs;
       flight.copies += 1;
+      if (peer.next <= state.chosenUpTo) state.backlogSentAtMs = state.nowMs;
       state.outbox.send(peer.node, acceptOf(state, leading, state.log.range(flight.first, flight.last)));
     }
   }

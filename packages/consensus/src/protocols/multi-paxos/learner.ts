@@ -89,6 +89,7 @@ export function onCatchUpRequest(state: MultiPaxosState, from: NodeId, request: 
     const end = entries.at(-1);
     if (end === undefined) return;
     ends.push(end.index);
+    if (end.index < last) state.backlogSentAtMs = state.nowMs;
     state.outbox.send(from, { type: 'catch-up', entries });
   }
 }

@@ -107,6 +107,8 @@ export interface MultiPaxosState {
   readonly outbox: Outbox;
   /** The time of the step in progress, or of the last one. */
   nowMs: number;
+  /** @internal See `ProtocolStatus`. */
+  backlogSentAtMs: number | undefined;
 
   // The acceptor.
 
@@ -183,6 +185,7 @@ export function startState(
     random,
     outbox: new Outbox(chosenUpTo),
     nowMs,
+    backlogSentAtMs: undefined,
     promised,
     log,
     chosenUpTo: recovered.appliedIndex ?? recovered.snapshot.index,

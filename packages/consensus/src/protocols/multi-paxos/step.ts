@@ -215,5 +215,6 @@ export function statusOf(state: MultiPaxosState): ProtocolStatus {
     lastIndex: laterSlot(state.log.last, state.chosenUpTo),
     snapshotIndex: state.log.forgottenUpTo,
     rests: state.proposer.phase === 'leading' ? state.proposer.quiescence.isQuiesced : state.isQuiesced,
+    backlogSentAtMs: state.backlogSentAtMs,
   };
 }

@@ -93,6 +93,9 @@ function sendAppend(state: RaftState, peer: NodeId, progress: Progress, effects:
     const isFull = entries.length < limits.entriesMax && prevIndex + entries.length < log.lastIndex;
     const counted = isFull ? Math.max(bytes, limits.bytesMax) : bytes;
     notePiece(progress.rate, counted, state.nowMs, options.heartbeatMs);
+    // A probe does not count, because it is repeated to a follower that never answers.
+    if (progress.state === 'replicate' && prevIndex + entries.length < state.commitIndex)
+      state.backlogSentAtMs = state.nowMs;
   }
   noteSent(progress, (prevIndex + entries.length) as LogIndex, bytes);
   const { currentTerm: term, commitIndex } = state;

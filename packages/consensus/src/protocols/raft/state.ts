@@ -89,6 +89,8 @@ export interface RaftState {
   readonly lateMessages: LateMessages;
   readonly electionBackOff: ElectionBackOff;
   nowMs: number;
+  /** @internal See `ProtocolStatus`. */
+  backlogSentAtMs: number | undefined;
   /** This server is the designated leader of an epoch that has just begun: it leads from its first step on. */
   isDesignated: boolean;
   /** What the last `role` effect said. */
@@ -126,6 +128,7 @@ export function start(options: BuiltInOptions, recovered: RecoveredState, nowMs:
     lateMessages: new Map(),
     electionBackOff: newElectionBackOff(backOffDoublingsMax),
     nowMs,
+    backlogSentAtMs: undefined,
     isDesignated: options.isAppointed ?? false,
     told: { role: 'follower', leader: undefined, reign: currentTerm },
   };
@@ -183,6 +186,7 @@ export function status(state: RaftState): ProtocolStatus {
     lastIndex: state.log.lastIndex,
     snapshotIndex: state.log.snapshot.index,
     rests: isQuiesced(state),
+    backlogSentAtMs: state.backlogSentAtMs,
   };
 }
 

@@ -79,6 +79,7 @@ export class EpochRun {
   #wire: unknown;
   #isStepping = false;
   #isStopped = false;
+  #pageSentAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: EpochRunParts) {
     this.#parts = parts;
@@ -134,7 +135,16 @@ export class EpochRun {
 
   /** The entries that a learner of this epoch asks for; undefined when the log does not hold them any more. */
   pageFor(ask: Ask, bytesMax: number): Page | undefined {
-    return pageFor(this.#parts.protocol, this.#parts.protocolState, ask, bytesMax);
+    const { protocol, protocolState, clock } = this.#parts;
+    const page = pageFor(protocol, protocolState, ask, bytesMax);
+    if (page !== undefined && page.from + page.entries.length <= page.commitIndex)
+      this.#pageSentAtMs = clock.nowMs();
+    return page;
+  }
+
+  /** @internal As in `ProtocolStatus`, but learners count too. */
+  get backlogSentAtMs(): number {
+    return Math.max(this.#pageSentAtMs, this.status().backlogSentAtMs ?? Number.NEGATIVE_INFINITY);
   }
 
   input(input: Input<unknown>): void {

@@ -52,6 +52,7 @@ export class SnapshotExchange {
   readonly #waiting = new Map<NodeId, readonly [epochOfPeer: number, atLeast: number]>();
   #offer: SnapshotOffer | undefined;
   #receiveFailure: string | undefined;
+  #chunkAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: SnapshotExchangeParts) {
     this.#parts = parts;
@@ -73,10 +74,12 @@ export class SnapshotExchange {
         const brings = epochBroughtBy(snapshot, epochs.run.epoch);
         return { brings, reign: status?.reign ?? (0 as Reign), leads: status?.role === 'leader' };
       },
-      send(to, message) {
+      send: (to, message) => {
         send(to, message);
+        if (message.type !== 'snapshot-chunk') return;
+        this.#chunkAtMs = clock.nowMs();
         // It is encoded by now. Left to the garbage collector, every few chunks would cause a full collection.
-        if (message.type === 'snapshot-chunk') freeIfLarge(message.chunk);
+        freeIfLarge(message.chunk);
       },
       isMoving,
       done: (to, delivered) => epochs.snapshotSent(to, delivered),
@@ -147,6 +150,7 @@ export class SnapshotExchange {
   }
 
   chunk(from: NodeId, { transfer, offset, chunk }: ReplicaMessage & { type: 'snapshot-chunk' }): void {
+    this.#chunkAtMs = this.#parts.clock.nowMs();
     this.#receiver.chunk(from, transfer, offset, chunk);
   }
 
@@ -170,6 +174,11 @@ export class SnapshotExchange {
 
   get isSending(): boolean {
     return this.#sender.isSending;
+  }
+
+  /** @internal When a chunk was last sent or received. A transfer that is stuck puts no load on the line. */
+  get chunkAtMs(): number {
+    return this.#chunkAtMs;
   }
 
   tick(): void {
