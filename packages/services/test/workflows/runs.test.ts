@@ -292,6 +292,45 @@ test('under faults each call counts once, and no recorded step runs again', () =
     { seed: 2, faults: true },
   ));
 
+test("the reply to a removed run's call does not reach a new run with the same id", () =>
+  simulateShop(async (shop) => {
+    const { cluster } = shop;
+    const order = defineWorkflow({
+      run: ({ call }, count: number) => call<typeof stock>('late', 'tea').add(count),
+    });
+    const orders = await shop.open(order);
+    const run = orders.at('a', patient);
+    // Both calls have the same key, and wait until their receiver is deployed.
+    const calling = { waitingFor: ['call late.add #1 (tea)'] };
+    await run.start(1);
+    await shop.until(() => orders.get('a'), calling);
+    await run.remove();
+    await run.start(10);
+    await shop.until(() => orders.get('a'), calling);
+
+    cluster.deploy({ stateMachines: { ...stateMachines, late: stock } });
+    for (const node of 'abc') await cluster.faults.restart(node);
+    expect(await run.result()).toBe(11);
+  }));
+
+test('every sleep ends, although more are due at once than one timer wakes', () =>
+  simulateShop(
+    async (shop) => {
+      const order = defineWorkflow({
+        run: async ({ sleep }) => (await Promise.all(range(250).map(() => sleep(10_000)))).length,
+      });
+      const orders = await shop.open(order);
+      await orders.at('a').start();
+      await shop.until(() => orders.get('a'), { status: 'waiting' });
+      // The sleeps began at different times, so only an outage makes them all due together.
+      await shop.cluster.faults.pause('a');
+      await shop.sleep(15_000);
+      await shop.cluster.faults.resume('a');
+      await shop.until(() => orders.get('a'), { status: 'completed', result: 250 });
+    },
+    { nodes: 1 },
+  ));
+
 test('prints are a stored format, and ignore the order of fields', () => {
   const values = [undefined, 'ü', [1, '1', null, 1n], { b: new Date(5), a: new Map([[1, new Set([true])]]) }];
   expect([...values, Uint8Array.of(1)].map(printOf)).toMatchInlineSnapshot(`
