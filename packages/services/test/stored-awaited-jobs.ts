@@ -1,22 +1,24 @@
 /** What must become of the suspects and the awaited jobs that `stored-data/write-awaited-jobs.mjs` has stored. */
 import type { Cluster } from '@quorate/consensus';
 import { DurableActors, Jobs } from '@quorate/services';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import clerk from './stored-data/clerk.mjs';
 
 const clerkModule = new URL('./stored-data/clerk.mjs', import.meta.url);
 const patient = { timeoutMs: 60_000 };
 const soon = { timeout: patient.timeoutMs, interval: 100 };
 const later = 'a later release';
+const lossesMax = { '0.6.0': 11, '0.7.0': 8 };
 
+export const releases = ['0.6.0', '0.7.0'] as const;
 export const stateMachines = { snapshot: clerkModule, log: clerkModule };
 
 /** It also holds after a further start, which must deliver no reply again. */
-export async function expectJobsContinue(cluster: Cluster): Promise<void> {
+export async function expectJobsContinue(cluster: Cluster, release: keyof typeof lossesMax): Promise<void> {
   await using jobs = await Jobs.open(cluster, { ...patient, threads: false });
   for (const part of Object.keys(stateMachines)) {
     await using actors = await DurableActors.open(cluster, part, clerk, { ...patient, jobs });
-    for (const losses of [1, 2, 5, 6, 7, 11])
+    for (const losses of [1, 2, 5, 6, 7, lossesMax[release]])
       for (const id of [`${part}-lost-${losses}-a`, `${part}-lost-${losses}-b`]) {
         expect(await jobs.wait(id, patient)).toBe(later);
         // Those with six losses were running, and have lost that worker too.
@@ -25,7 +27,7 @@ export async function expectJobsContinue(cluster: Cluster): Promise<void> {
       }
 
     const pending = () => actors.pending('ada', patient);
-    await expect.poll(pending, soon).toMatchObject({ jobs: [{}], messages: [] });
+    await vi.waitFor(async () => expect(await pending()).toMatchObject({ jobs: [{}], messages: [] }), soon);
     const [distant] = (await pending()).jobs;
     expect(await jobs.get(distant?.id ?? '', patient)).toMatchObject({
       queue: `${part}-distant`,
@@ -36,7 +38,7 @@ export async function expectJobsContinue(cluster: Cluster): Promise<void> {
       replies.toSorted((one, other) => Object(one).context.localeCompare(Object(other).context)),
     ).toMatchObject([
       { context: 'cancelled', ok: false, error: { code: 'ERR_ABORTED' } },
-      { context: 'completed', ok: true, value: '0.6.0' },
+      { context: 'completed', ok: true, value: release },
       { context: 'delayed', ok: true, value: later },
       { context: 'running', ok: true, value: later },
       { context: 'unsent', ok: true, value: later },

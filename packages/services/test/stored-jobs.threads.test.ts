@@ -1,12 +1,12 @@
 // @module-tag slow
-/** The jobs that 0.5.0 and 0.6.0 have stored continue: see `write-lost-workers.mjs` and `write-awaited-jobs.mjs` in `stored-data`. */
+/** The jobs that releases have stored continue: see `write-lost-workers.mjs` and `write-awaited-jobs.mjs` in `stored-data`. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { Jobs } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { Children } from './processes/child.ts';
-import { expectJobsContinue, stateMachines } from './stored-awaited-jobs.ts';
+import { expectJobsContinue, releases, stateMachines } from './stored-awaited-jobs.ts';
 
 const task = new URL('./stored-data/release-task.mjs', import.meta.url);
 const patient = { timeoutMs: 60_000 };
@@ -29,13 +29,14 @@ test('jobs that have lost workers complete, and the results of run are kept', as
   }
 });
 
-test('the suspects of 0.6.0 complete, and each reply to its awaited jobs arrives once', async ({
-  onTestFinished,
-}) => {
-  const storage = { directory: new Children(onTestFinished).folder };
-  cpSync(join(import.meta.dirname, 'stored-data/jobs-0.6.0'), storage.directory, { recursive: true });
-  for (let start = 0; start < 2; start++) {
-    await using cluster = await Cluster.start({ storage, stateMachines });
-    await expectJobsContinue(cluster);
-  }
-});
+test.concurrent.for(releases)(
+  'the suspects of %s complete, and each reply to its awaited jobs arrives once',
+  async (release, { onTestFinished }) => {
+    const storage = { directory: new Children(onTestFinished).folder };
+    cpSync(join(import.meta.dirname, `stored-data/jobs-${release}`), storage.directory, { recursive: true });
+    for (let start = 0; start < 2; start++) {
+      await using cluster = await Cluster.start({ storage, stateMachines });
+      await expectJobsContinue(cluster, release);
+    }
+  },
+);

@@ -39,28 +39,32 @@ test('the SQL log of a killed 0.2.0 replays to the rows that it had', async () =
   expect(await holds.query(null, patient)).toEqual(answers.holds);
 });
 
-test('the SQL log of a killed 0.3.0 replays its committed transactions, and its open one gives way', {
-  tags: ['slow'],
-}, async () => {
-  const directory = await copyOf('killed-0.3.0', 2);
-  await using cluster = await Cluster.start({
-    nodes: 1,
-    storage: { directory },
-    startTimeoutMs: patient.timeoutMs,
-  });
-  const db = await Database.open(cluster, 'notes', patient);
-  const rows = await db.query('select id, body, quote(chance) chance, at from notes', [], patient);
-  expect(rows).toEqual(readJson('killed-0.3.0/rows.json'));
-  expect(rows.map((row) => row['body'])).toEqual([
-    'committed',
-    'after reading 1',
-    'in a released savepoint',
-    'before the waiting write',
-    'waited for its turn',
-  ]);
+test.for(['0.3.0', '0.7.0'])(
+  'the SQL log of a killed %s replays its committed transactions, and its open one gives way',
+  {
+    tags: ['slow'],
+  },
+  async (release) => {
+    const directory = await copyOf(`killed-${release}`, 2);
+    await using cluster = await Cluster.start({
+      nodes: 1,
+      storage: { directory },
+      startTimeoutMs: patient.timeoutMs,
+    });
+    const db = await Database.open(cluster, 'notes', patient);
+    const rows = await db.query('select id, body, quote(chance) chance, at from notes', [], patient);
+    expect(rows).toEqual(readJson(`killed-${release}/rows.json`));
+    expect(rows.map((row) => row['body'])).toEqual([
+      'committed',
+      'after reading 1',
+      'in a released savepoint',
+      'before the waiting write',
+      'waited for its turn',
+    ]);
 
-  // The ticket of the open transaction is still first, until the next writer has outlasted it.
-  const insert = "insert into notes (body) values ('new')";
-  await expect(db.run(insert, [], { timeoutMs: 1_000 })).rejects.toThrow();
-  expect(await db.transaction((tx) => tx.run(insert), patient)).toMatchObject({ lastId: 6 });
-});
+    // The ticket of the open transaction is still first, until the next writer has outlasted it.
+    const insert = "insert into notes (body) values ('new')";
+    await expect(db.run(insert, [], { timeoutMs: 1_000 })).rejects.toThrow();
+    expect(await db.transaction((tx) => tx.run(insert), patient)).toMatchObject({ lastId: 6 });
+  },
+);

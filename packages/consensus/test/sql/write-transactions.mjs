@@ -1,6 +1,7 @@
 /**
- * Wrote `killed-0.3.0/` with a build of that release: node write-transactions.mjs FOLDER. A later version must not write it
- * again. The process kills itself within a transaction, so all rows and that transaction's ticket are only in the log.
+ * Wrote `killed-0.3.0/` and `killed-0.7.0/` with builds of those releases: node write-transactions.mjs FOLDER. A later
+ * version must not write them again. The process kills itself within a transaction, so all rows and that transaction's
+ * ticket are only in the log.
  */
 import { rejects } from 'node:assert';
 import { writeFileSync } from 'node:fs';

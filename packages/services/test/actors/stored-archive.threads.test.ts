@@ -41,7 +41,7 @@ test('a backup of 0.4.0 has its collections, timers and stuck messages', async (
   await expectWholeAfterWrite(() => Cluster.start({ nodes: 1, stateMachines, storage }));
 });
 
-test.for(['archive-keys', 'archive-0.5.0', 'backup-0.5.0'])(
+test.for(['archive-keys', 'archive-0.5.0', 'backup-0.5.0', 'archive-0.7.0', 'backup-0.7.0'])(
   'the idempotency keys in %s still recognize their calls',
   async (name, { onTestFinished }) => {
     const storage = { directory: join(new Children(onTestFinished).folder, 'data') };

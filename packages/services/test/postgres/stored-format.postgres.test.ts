@@ -16,9 +16,15 @@ test('the tables and functions of format 1 open, and replay to the hash of their
   ]);
 });
 
-test('the actors of 0.4.0 have their collections, timers and stuck messages', async () => {
-  await using server = await RealPostgres.start();
-  await server.sql('SET ROLE shop', readFileSync(new URL('./archive-0.4.0.sql', import.meta.url), 'utf8'));
-  const options = { stateMachines, storage: { postgres: server.url }, startTimeoutMs: patient.timeoutMs };
-  await expectWholeAfterWrite(() => Cluster.start(options));
-});
+test.for(['0.4.0', '0.7.0'])(
+  'the actors of %s have their collections, timers and stuck messages',
+  async (release) => {
+    await using server = await RealPostgres.start();
+    await server.sql(
+      'SET ROLE shop',
+      readFileSync(new URL(`./archive-${release}.sql`, import.meta.url), 'utf8'),
+    );
+    const options = { stateMachines, storage: { postgres: server.url }, startTimeoutMs: patient.timeoutMs };
+    await expectWholeAfterWrite(() => Cluster.start(options));
+  },
+);

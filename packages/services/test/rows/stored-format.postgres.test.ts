@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { DurableActors } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { expectJobsContinue, stateMachines } from '../stored-awaited-jobs.ts';
+import { expectJobsContinue, releases, stateMachines } from '../stored-awaited-jobs.ts';
 import { customerModule, startCustomers } from './customers.ts';
 import customer from './modules/customer.mjs';
 import { eventually, installForRole, onRows, patient, Site, until } from './site.ts';
@@ -49,13 +49,20 @@ test('the rows of format 2 have their states, keys, collections, timers, message
   await eventually(async () => expect(await linesOf('journal')).toEqual([1, 2, 103]));
 });
 
-test('the suspects in the tables of 0.6.0 complete, and each reply to its awaited jobs arrives once', async () => {
-  await using site = new Site();
-  const server = await site.server();
-  await installForRole(server, 'quorate', readFileSync(new URL('./jobs-0.6.0.sql', import.meta.url), 'utf8'));
-  for (let start = 0; start < 2; start++) {
-    const { cluster } = await site.start(onRows(server), undefined, { stateMachines });
-    await expectJobsContinue(cluster);
-    await cluster.stop();
-  }
-});
+test.concurrent.for(releases)(
+  'the suspects in the tables of %s complete, and each reply to its awaited jobs arrives once',
+  async (release) => {
+    await using site = new Site();
+    const server = await site.server();
+    await installForRole(
+      server,
+      'quorate',
+      readFileSync(new URL(`./jobs-${release}.sql`, import.meta.url), 'utf8'),
+    );
+    for (let start = 0; start < 2; start++) {
+      const { cluster } = await site.start(onRows(server), undefined, { stateMachines });
+      await expectJobsContinue(cluster, release);
+      await cluster.stop();
+    }
+  },
+);

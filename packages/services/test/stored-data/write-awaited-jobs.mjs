@@ -1,9 +1,9 @@
 /**
- * A build of 0.6.0 has written the folder `jobs-0.6.0` with this, and with a URL the tables of `../rows/jobs-0.6.0.sql`.
- * That is the output of `pg_dump --inserts --no-owner`, without comments and commands of psql. The clock is set back, so
- * that the short delays have passed for every reader:
+ * Builds of 0.6.0 and 0.7.0 have each written the folder `jobs-RELEASE` with this, and with a URL the tables of
+ * `../rows/jobs-RELEASE.sql`. That is the output of `pg_dump --inserts --no-owner`, without comments and commands of psql.
+ * The clock is set back, so that the short delays have passed for every reader:
  *
- *     node --require ./yesterday.cjs write-awaited-jobs.mjs [URL]
+ *     node --require ./yesterday.cjs write-awaited-jobs.mjs RELEASE [URL]
  *
  * There are two parts, which on disk are the snapshot and the log. Each has suspects, and an actor that awaits jobs at
  * every stage.
@@ -17,17 +17,19 @@ import { DurableActors, Jobs, servicesGroupName } from '@quorate/services';
 import clerk from './clerk.mjs';
 import { writer } from './release-task.mjs';
 
-const [url] = process.argv.slice(2);
-const directory = join(import.meta.dirname, 'jobs-0.6.0');
+const [release, url] = process.argv.slice(2);
+const directory = join(import.meta.dirname, `jobs-${release}`);
 const place = url
   ? { storage: { postgres: { url, actors: 'rows' } } }
   : { nodes: 1, storage: { directory }, segmentBytes: 131_072 };
 const clerkModule = new URL('./clerk.mjs', import.meta.url);
 const task = new URL('./release-task.mjs', import.meta.url);
 const patient = { timeoutMs: 600_000 };
-const kind = { grant: 3, workApart: 65 };
+const kind = { grant: 3, workApart: 65, workBeside: 66 };
 const hourMs = 3_600_000;
-writer.release = '0.6.0';
+// From version 8 on, a ninth loss calls for a trial, which would hold back the suspects of the second part.
+const [version, lossesMax] = release === '0.6.0' ? [7, 11] : [8, 8];
+writer.release = release;
 
 async function until(condition) {
   while (!(await condition())) await sleep(10);
@@ -40,14 +42,16 @@ async function write(part) {
   });
   const jobs = await Jobs.open(cluster, { ...patient, threads: false, work: [] });
   const root = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName });
-  await until(async () => (await root.followVersion(7)) === 7);
+  await until(async () => (await root.followVersion(version)) === version);
   /** Takes the jobs of a queue as a worker does that dies at once. */
-  const take = async (queues, ttlMs) =>
-    root.propose([kind.workApart, await root.propose([kind.grant, ttlMs]), [], 9, 9, queues, [], 99, true]);
+  const take = async (queues, ttlMs) => {
+    const asked = [await root.propose([kind.grant, ttlMs]), [], 9, 9, queues, [], 99];
+    return root.propose(version === 7 ? [kind.workApart, ...asked, true] : [kind.workBeside, ...asked, null]);
+  };
 
   // Each queue has two jobs, so that neither is ever alone under its lease.
   await Promise.all(
-    [1, 2, 5, 6, 7, 11].map(async (losses) => {
+    [1, 2, 5, 6, 7, lossesMax].map(async (losses) => {
       const queue = `${part}-lost-${losses}`;
       for (const id of [`${queue}-a`, `${queue}-b`])
         await jobs.enqueue(task, 'return', { ...patient, id, queue });
