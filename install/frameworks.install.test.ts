@@ -48,6 +48,17 @@ test('vitest runs the tests without configuration', async () => {
   expect(stdout).toContain('4 passed');
 });
 
+test('vitest tests a route that uses embed, and sees an edit that the build lacks', async () => {
+  const app = newApp('vitest-embed');
+  await install(app, 'vitest@4 esbuild');
+  copyFromManual(app, 'actors/till.ts', 'payments.ts', 'payments.test.ts');
+  const vitest = () => app.run('npx', '--no', '--', 'vitest', 'run', '--testTimeout=60000');
+  expect((await vitest()).stdout).toContain('1 passed');
+  await app.run('npx', '--no', '--', 'quorate', 'build');
+  app.write('actors/till.ts', pageFiles().get('actors/till.ts')?.replace('+=', '-=') ?? '');
+  await expect(vitest()).rejects.toThrow('-750');
+});
+
 describe('Jest', () => {
   const app = newApp('jest');
   const program = 'node_modules/jest/bin/jest.js';

@@ -124,12 +124,79 @@ test('a build warns of a task and a package that it leaves out', async () => {
     'actors/mail.ts',
     `import { createRequire } from 'node:module'; const load = createRequire(import.meta.url);
      export const task = new URL('../lib/step.js', import.meta.url);
-     export const { shout } = load('shouting');`,
+     export const { shout } = load('shouting');
+     import { taskUrl } from 'quorate/services';
+     export const typed = [taskUrl<typeof import('./greet').default>('./gret.ts', import.meta.url), taskUrl('./greet.ts', __filename)];
+     export const common = taskUrl('../lib/step.ts', __filename);`,
   );
   expect((await builderOf(app).build()).warnings).toEqual([
     expect.stringContaining('actors/mail.ts:2: ../lib/step.js is not in the build'),
+    expect.stringContaining('actors/mail.ts:5: ./gret.ts is not in the build'),
+    expect.stringContaining('actors/mail.ts:6: ../lib/step.ts is not in the build'),
     expect.stringContaining('actors/mail.ts:3: shouting is not in the build'),
   ]);
+});
+
+test("a build names the features of the app's compiler that it lacks, where the code uses them", async () => {
+  const app = roomApp();
+  app.write(
+    'tasks/mail.ts',
+    `/** @param import.meta.env */ export const texts = ['import.meta.env', \` @media\`]; // @see import.meta.glob
+     export const url = \`https://\${import.meta.env.HOST}\`;
+     export const pages = () => import.meta.glob('./*.md');
+     export class User { @Object name!: string }`,
+  );
+  const options = '"compilerOptions": { "experimentalDecorators": true,\n "emitDecoratorMetadata": true\n}';
+  app.write('base.json', `{ ${options} }`);
+  app.write('tsconfig.json', { extends: './base.json' });
+  const { build } = builderOf(app);
+  const warnings = [
+    ':2: import.meta.env is',
+    ':3: import.meta.glob is',
+    ':4: the build ignores emitDecoratorMetadata',
+  ].map((text) => expect.stringContaining(`tasks/mail.ts${text}`));
+  expect((await build({ folder: 'tasks' })).warnings).toEqual(warnings);
+  app.write('base.json', `{ ${options.replace('"emit', '// "emit')} }`);
+  expect((await build({ folder: 'tasks' })).warnings).toEqual(warnings.slice(0, 2));
+});
+
+test("a function's text runs elsewhere, and names, texts and stacks are those of the sources", async () => {
+  const app = roomApp();
+  app.write('lib/user.mjs', 'export class User { static guest() { return new User(); } }');
+  app.write('lib/former.mjs', 'export class User {} export function __name(text) { return text + "!"; }');
+  app.write('tasks/other.mjs', `export * from '../lib/former.mjs';`);
+  app.write(
+    'tasks/page.mjs',
+    `import { runInNewContext } from 'node:vm';
+     import { User as Former, __name as shout } from '../lib/former.mjs';
+     import { User } from '../lib/user.mjs';
+     function inPage() {
+       const tidy = (text) => text.trim();
+       function twice(text) { return text + text; }
+       class Box { static of = () => new Box(); #__name() { return 1; } __name() { return this.#__name(); } }
+       const half = 4 / 2, quote = / __name(")/.source;
+       return [
+         // a comment with \` and __name(a, "a")
+         twice(tidy(' a ')), Box.of().__name(), half, quote, ' __name(', '/* @__PURE__ */ __name(',
+         \`a
+           __name(\${(() => { const inner = () => \` __name(\`; return inner(); })()}) /* @__PURE__ */ __name(\`,
+         String.raw\`\u2028 __name(\`,
+       ];
+     }
+     console.log(JSON.stringify([inPage(), runInNewContext('(' + inPage + ')()')]));
+     console.log(/a comment.*/.exec(inPage)[0]);
+     const namesOf = () => { const inner = () => {}; class Inner { a = Inner; } return [inner.name, Inner.name]; };
+     console.log(User.name, Former.name, shout.name, shout('a'), namesOf());
+     const fail = (text, one = () => 1, two = () => 2) => text
+       .trim()
+       .repeat(-1)
+       .trim();
+     try { fail(''); } catch ({ stack }) { console.log(/page.mjs:\\d+:\\d+/.exec(stack)[0]); }`,
+  );
+  await builderOf(app).build({ folder: 'tasks' });
+  expect(await app.node('--enable-source-maps', '.quorate/page.js')).toEqual(
+    await app.node('tasks/page.mjs'),
+  );
 });
 
 test("code that the app's own bundler accepts runs", async () => {
@@ -211,6 +278,7 @@ test('a failed build names the file and the cure, and leaves the former output w
       'actors/bad.ts:1:8: Could not resolve "@acme/mail/send". Run "npm install @acme/mail"',
     ],
     [`import './gone';`, 'Could not resolve "./gone". Create the file, or correct the path'],
+    [`import '$env/static/private';`, "Only the framework's bundler provides this module"],
     [`import '~/lib/step';`, 'add the alias to "paths" in tsconfig.json'],
     [
       `import { gone } from './parts/unit'; gone();`,

@@ -12,11 +12,14 @@ quorate/embed finds it. Its helpers and packages are inlined, with the paths of
 tsconfig.json. Tests and .d.ts files are skipped. It needs the package esbuild.
 
 Run it in the app's directory, after the framework's own build. A build that
-fails leaves the former output as it was.
+fails leaves the former output as it was. If the output has its own
+node_modules, the build links Quorate and the external packages there, and
+warns of each one that the output lacks.
 
 Examples:
   quorate build
   quorate build --out .next/standalone
+  quorate build --out .next/standalone/apps/web   # in a workspace
   quorate build --out .output/server
   quorate build src/actors --external sharp`;
 

@@ -3,10 +3,12 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { CodedError } from '@quorate/core';
+import { warnOnce } from '@quorate/core/internal';
 import { builtUrlOf, useBuiltFolder } from '../jobs/built-folders.ts';
 import { appRootAround } from '../jobs/module-path.ts';
 import { queryOf, urlPathOf } from './build/compile.ts';
 import { type Manifest, manifestIn, outputName } from './build/output-folder.ts';
+import { editedSourceIn } from './build/source-hashes.ts';
 
 export class BuiltModules {
   readonly output: string;
@@ -40,6 +42,7 @@ export class BuiltModules {
         `${output} was built from the folder ${manifest.folder}, but embed uses ${folder}: run "quorate build ${folder}", ` +
           `or set the option folder to ${manifest.folder}`,
       );
+    warnIfOutOfDate(output, manifest);
     return new BuiltModules(output, manifest, folder);
   }
 
@@ -88,6 +91,20 @@ export class BuiltModules {
   importUrlOf(module: URL): URL {
     return new URL(builtUrlOf(module.href) ?? module);
   }
+}
+
+/** It only warns, because a server has to start with its build even if newer sources have been pulled beside it. */
+function warnIfOutOfDate(output: string, { folder, hashes = {}, project = '.' }: Manifest): void {
+  // The standalone server of Next.js changes into its own folder, which may still lie in the project.
+  const places = new Set([resolve(output, '..', project), process.cwd()]);
+  const [edited] = [...places]
+    .filter((place) => existsSync(join(place, folder)))
+    .flatMap((place) => editedSourceIn(place, hashes) ?? []);
+  if (edited !== undefined)
+    warnOnce(
+      `${output} is out of date, because ${edited} has changed, so the former code runs: run "quorate build". ` +
+        'In development, set the option reload instead',
+    );
 }
 
 export function buildInvalid(line: string): CodedError {

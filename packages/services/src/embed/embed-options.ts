@@ -28,13 +28,14 @@ export interface EmbedOptions<Actors = unknown, Tasks = unknown, Flows = unknown
   readonly stateMachines?: Readonly<Record<string, URL | { readonly version: number }>>;
   /** The folder of the modules, relative to the working directory. Default: `'actors'`. */
   readonly folder?: string;
-  /** With `reload`, the packages that the build leaves as imports. */
+  /** With `reload` and in tests, the packages that the build leaves as imports. */
   readonly external?: readonly string[];
   /** The options of `Jobs.open`. */
   readonly jobs?: JobsOptions;
   /**
-   * Whether `open` builds the folder, and restarts the cluster after an edit. Otherwise it loads the output of
-   * `quorate build`. Default: whether `NODE_ENV` is `development`.
+   * Whether `open` builds the folder, and restarts the cluster after an edit. With `false`, it loads the output of
+   * `quorate build`. Default: whether `NODE_ENV` is `development`. Under a test runner, the default is to build the
+   * folder once, beside `.quorate`.
    */
   readonly reload?: boolean;
 }
@@ -105,6 +106,8 @@ export interface Settings extends Readonly<Record<(typeof moduleKinds)[number], 
   readonly jobs: JobsOptions;
   readonly build: CheckedBuildOptions;
   readonly reload: boolean;
+  /** Whether a test runner has started the process, and the app has left `reload` to its default. */
+  readonly isTest: boolean;
 }
 
 const optionNames = [
@@ -141,7 +144,13 @@ export function settingsOf(options: EmbedOptions): Settings {
     jobs,
     build: checkBuildOptions({ folder, external }),
     reload,
+    isTest: options.reload === undefined && isUnderTestRunner(),
   };
+}
+
+/** Vitest and Jest set `NODE_ENV`, and `node --test` sets the other variable. */
+function isUnderTestRunner(): boolean {
+  return process.env['NODE_ENV'] === 'test' || process.env['NODE_TEST_CONTEXT'] !== undefined;
 }
 
 function definitionsOf(option: string, given: unknown = {}): Definitions {

@@ -23,7 +23,7 @@ const registryKey = Symbol.for('quorate.embed');
  * Describes the cluster of an app that a bundler or a framework builds. It starts nothing, so a build may evaluate it.
  *
  * The threads load the actors and tasks from the output of `quorate build`. In development, `open` builds them and follows
- * their edits.
+ * their edits. In tests, it builds them once.
  *
  * @throws `ERR_OPTION_INVALID` if an option is unknown. `open` checks those of the cluster.
  *

@@ -10,6 +10,7 @@ import { type EmbeddedApp, moduleKinds, type Settings } from './embed-options.ts
 import { endIdleConnections } from './idle-connections.ts';
 import { RunningApp } from './running-app.ts';
 import { TemporaryDirectory } from './storage.ts';
+import { buildForTests, canBuildForTests } from './test-builds.ts';
 import { succeedOlderThreads } from './thread-succession.ts';
 
 /** A reload delays a request, so a longer task is aborted and runs again with the new code. */
@@ -106,9 +107,7 @@ export class EmbeddedCluster {
   async #current(settings: Settings, signal: AbortSignal): Promise<RunningApp> {
     const running = this.#running?.cluster.stopped.aborted ? undefined : this.#running;
     if (running !== undefined && !(running.settings.reload && settings.reload)) return running;
-    const modules = settings.reload
-      ? await this.#builds.current(settings.build, warnOnce)
-      : BuiltModules.find(settings.build.folder);
+    const modules = await this.#modulesFor(settings);
     if (running && running.code.developmentId === modules.developmentId && isSame(running.settings, settings))
       return running;
     // This comes before the stop, so that code which does not load leaves the former cluster running.
@@ -125,6 +124,11 @@ export class EmbeddedCluster {
     }
     this.#running = await RunningApp.start(settings, code, { storage, signal });
     return this.#running;
+  }
+
+  async #modulesFor({ reload, isTest, build }: Settings): Promise<BuiltModules> {
+    if (reload) return this.#builds.current(build, warnOnce);
+    return isTest && canBuildForTests(build.folder) ? buildForTests(build) : BuiltModules.find(build.folder);
   }
 
   async #stop(drainMs: number | undefined): Promise<void> {

@@ -9,7 +9,7 @@ import { existingModuleUrl } from '@quorate/core/internal';
 import { fitsIn, invalid, nameBytesMax } from '../format/limits.ts';
 import { workflowTask } from '../format/queue-messages.ts';
 import { findAppRoot, installRoot, linkingAppOf } from './app-root.ts';
-import { builtUrlOf } from './built-folders.ts';
+import { asStored, builtUrlOf } from './built-folders.ts';
 
 let knownRoot: URL | undefined;
 /** Earlier releases named tasks relative to `installRoot`, and their jobs have to finish. */
@@ -58,7 +58,8 @@ export function modulePathOf(task: unknown, isConfined = false, root = rootOf())
   // Node has resolved the link to a shared `node_modules` in the URL of a task that a package provides.
   const isShared =
     process.versions['pnp'] === undefined && task.href.startsWith(`${installRoot.href}node_modules/`);
-  const path = posix.relative((isShared ? installRoot : root).pathname, task.pathname) + task.search;
+  const path =
+    asStored(posix.relative((isShared ? installRoot : root).pathname, task.pathname)) + task.search;
   if (isConfined) requireInsideRoot(path);
   // Each assignment carries it, and the size of a batch does not count it.
   if (fitsIn(path, nameBytesMax)) return path;
@@ -91,11 +92,12 @@ function isPlainName(segment: string): boolean {
   }
 }
 
-export function moduleUrlOf(path: string): string {
-  const url = new URL(`./${path}`, rootOf()).href;
+/** @param root the option of a worker on the event loop */
+export function moduleUrlOf(path: string, root?: string): string {
+  const url = new URL(`./${path}`, root ?? rootOf()).href;
   const built = builtUrlOf(url);
   if (built !== undefined) return built;
-  if (!mayUseInstallRoot || linkedAppRoot() === undefined || exists(url)) return url;
+  if (root !== undefined || !mayUseInstallRoot || linkedAppRoot() === undefined || exists(url)) return url;
   const former = new URL(`./${path}`, installRoot).href;
   return exists(former) ? former : url;
 }

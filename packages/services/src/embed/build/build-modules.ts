@@ -4,9 +4,10 @@ import { join, relative, resolve, sep } from 'node:path';
 import { CodedError, optionInvalid } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
 import { compile } from './compile.ts';
-import { providePackages } from './external-packages.ts';
+import { type ExternalImport, providePackages } from './external-packages.ts';
 import { type Manifest, manifestIn, outputName, replaceOutput } from './output-folder.ts';
 import { modulesIn } from './source-folder.ts';
+import { hashesOf } from './source-hashes.ts';
 import { tsconfigOf } from './tsconfig.ts';
 
 /** Options for {@link buildModules}. Paths are relative to the working directory. */
@@ -64,34 +65,43 @@ export interface Build {
   readonly warnings: readonly string[];
 }
 
-export async function build(
-  { folder, out, external }: CheckedBuildOptions,
-  isDevelopment: boolean,
-): Promise<Build> {
+export async function build(options: CheckedBuildOptions, isDevelopment: boolean): Promise<Build> {
+  const { folder, out, external } = options;
   const output = resolve(out, outputName);
-  const modules = modulesIn(folder);
-  if (modules.size === 0 && !isDevelopment && hasModules(output)) {
+  if (!isDevelopment && modulesIn(folder).size === 0 && hasModules(output)) {
     const line = `${resolve(folder)} has no modules, but ${output} has: name the folder that has them, or delete that build`;
     throw new CodedError('ERR_MODULE_INVALID', line, { folder });
   }
+  const { manifest, files, inputs, externalImports, warnings } = await compileFolder(options, isDevelopment);
+  replaceOutput(output, files, manifest);
+  const missing = await providePackages(output, external, externalImports);
+  return { output, manifest, files, inputs, warnings: [...warnings, ...missing] };
+}
+
+/** Writes nothing. @throws CodedError ERR_MODULE_INVALID */
+export async function compileFolder(
+  { folder, out, external }: CheckedBuildOptions,
+  isDevelopment: boolean,
+): Promise<Omit<Build, 'output'> & { readonly externalImports: readonly ExternalImport[] }> {
+  const modules = modulesIn(folder);
   const tsconfig = tsconfigOf(folder);
-  const order = { modules, external, tsconfig: tsconfig.override, isDevelopment };
-  const { files, inputs, externalImports, warnings, developmentId } = await compile(order);
-  const manifest = {
+  const { files, sources, searched, externalImports, warnings, developmentId } = await compile({
+    modules,
+    external,
+    tsconfig,
+    isDevelopment,
+  });
+  const toProject = relative(out, '.').split(sep);
+  const manifest: Manifest = {
     folder: relative('.', folder).replaceAll(sep, '/') || '.',
     modules: [...modules.keys()],
     files: [...files.keys()],
+    external,
     developmentId,
+    hashes: isDevelopment ? undefined : hashesOf(sources),
+    project: toProject.every((name) => name === '..') ? toProject.join('/') : undefined,
   };
-  replaceOutput(output, files, manifest);
-  const missing = await providePackages(output, external, externalImports);
-  return {
-    output,
-    manifest,
-    files,
-    inputs: [...inputs, ...tsconfig.files],
-    warnings: [...warnings, ...missing],
-  };
+  return { manifest, files, inputs: [...sources, ...searched, ...tsconfig.files], externalImports, warnings };
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */

@@ -7,6 +7,8 @@ import { withEsbuild } from './esbuild-process.ts';
 export type Bundle = Esbuild.BuildResult<{ write: false; metafile: true }>;
 
 const shownErrorsMax = 10;
+/** The virtual modules of SvelteKit, Nuxt, Astro and the plugins of Vite. */
+const frameworkModule = /^(\$(env|app)\/|#imports$|astro:|virtual:)/;
 
 /** @param lineOf words one error @throws CodedError ERR_MODULE_INVALID */
 export async function bundle(options: Esbuild.BuildOptions, lineOf = describeWithCure): Promise<Bundle> {
@@ -54,6 +56,8 @@ function cureOf({ text, location }: Esbuild.Message): string {
   if (unreadable !== undefined) return 'Only JavaScript, TypeScript, JSON and text files can be imported';
   if (missing === undefined) return 'Correct the code there';
   if (/^[./]/.test(missing)) return 'Create the file, or correct the path';
+  if (frameworkModule.test(missing))
+    return "Only the framework's bundler provides this module. Read process.env, or pass the value as an input";
   const name = packageNameOf(missing);
   if (!/^(@[\w.-]+\/)?\w[\w.-]*$/.test(name))
     return 'Correct the path, or add the alias to "paths" in tsconfig.json';

@@ -7,19 +7,23 @@ import type { BuildOptions, Metafile, Plugin } from 'esbuild';
 import { type Bundle, bundle, describe, filterOf, isOwnFile } from './bundler.ts';
 import { requireUtf8 } from './encoding.ts';
 import { type ExternalImport, externalImportsIn } from './external-packages.ts';
+import { guardNameCalls } from './function-texts.ts';
 import { locating, usesOwnLocation } from './helper-locations.ts';
 import { importOrdersIn, starterOf, starting } from './import-order.ts';
-import { leftOutBy } from './left-out.ts';
+import { featuresMissedBy, leftOutBy } from './left-out.ts';
 import { requireLinked } from './link-check.ts';
 import { outputName } from './output-folder.ts';
 import { nativePackagesAmong } from './packages.ts';
 import { changedAtMsOf, foldersIn } from './source-folder.ts';
+import type { Tsconfig } from './tsconfig.ts';
 
 interface Compilation {
   /** The text of each by its path in the output. */
   readonly files: ReadonlyMap<string, string>;
-  /** The app's own files that were read, and the folders that an import with a variable searches. */
-  readonly inputs: readonly string[];
+  /** The app's own files that were read. */
+  readonly sources: readonly string[];
+  /** The folders that an import with a variable searches. */
+  readonly searched: readonly string[];
   readonly externalImports: readonly ExternalImport[];
   readonly warnings: readonly string[];
   readonly developmentId: string | undefined;
@@ -29,7 +33,7 @@ interface Order {
   /** The real path of each by its name. */
   readonly modules: ReadonlyMap<string, string>;
   readonly external: readonly string[];
-  readonly tsconfig: string | undefined;
+  readonly tsconfig: Tsconfig;
   readonly isDevelopment: boolean;
 }
 
@@ -49,12 +53,13 @@ export async function compile({ modules, external, tsconfig, isDevelopment }: Or
     absWorkingDir: process.cwd(),
     entryPoints,
     outdir,
-    ...(tsconfig !== undefined && { tsconfig }),
+    ...(tsconfig.override !== undefined && { tsconfig: tsconfig.override }),
     bundle: true,
     splitting: true,
     platform: 'node',
     format: 'esm',
     target: 'node20.19',
+    // Otherwise a class that refers to itself is renamed, and with it an error or the table of an ORM.
     keepNames: true,
     sourcemap: true,
     sourcesContent: false,
@@ -98,15 +103,18 @@ export async function compile({ modules, external, tsconfig, isDevelopment }: Or
     if (/\.js(\.map)?$/.test(name)) files.set(name, ordered.replaceAll(outputMark, toOutput));
   }
   if (kept.size > 0) await requireLinked(files, modules);
+  await guardNameCalls(files);
   if (isDevelopment) addQueryToChunks(files, modules, query);
   const inlined = Object.values(outputs).flatMap((output) => Object.keys(output.inputs));
   return {
     files,
-    inputs: [...sources, ...ownInputs.flatMap((name) => searchedBy(name, inputs))],
+    sources,
+    searched: ownInputs.flatMap((name) => searchedBy(name, inputs)),
     externalImports: externalImportsIn(whole.metafile, ['quorate', ...external]),
     warnings: [
       ...whole.warnings.map(describe),
       ...sources.flatMap((path) => leftOutBy(path, [...modulePaths], external)),
+      ...sources.flatMap((path) => featuresMissedBy(path, tsconfig)),
       ...nativePackagesAmong(inlined),
     ],
     developmentId,

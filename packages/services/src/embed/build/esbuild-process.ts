@@ -18,6 +18,10 @@ const turns = new Turns(1);
 export function withEsbuild<Result>(use: (esbuild: typeof Esbuild) => Promise<Result>): Promise<Result> {
   return turns.run(async () => {
     const esbuild = loadOwnCopy('esbuild');
+    if (esbuild === undefined) {
+      const line = 'building actors and tasks needs one more package: npm install --save-dev esbuild';
+      throw new CodedError('ERR_MODULE_INVALID', line, {});
+    }
     const [result, child] = withStartedProcess(() => use(esbuild));
     try {
       return await result;
@@ -45,12 +49,17 @@ function withStartedProcess<Result>(start: () => Result): [Result, ChildProcess 
   }
 }
 
+/** @throws CodedError ERR_MODULE_INVALID if it is installed but broken */
+export function hasEsbuild(): boolean {
+  return loadOwnCopy('esbuild') !== undefined;
+}
+
 /**
  * Each copy of the module has one process, and the app's tools may be using that of the cached copy.
  * The name and the places are variables, so that no file tracer copies esbuild into the output for production.
+ * @returns undefined if the package is not installed
  */
-function loadOwnCopy(name: string): typeof Esbuild {
-  let cause: unknown;
+function loadOwnCopy(name: string): typeof Esbuild | undefined {
   for (const place of [resolve('package.json'), import.meta.url]) {
     const load = createRequire(place);
     let path: string | undefined;
@@ -62,11 +71,9 @@ function loadOwnCopy(name: string): typeof Esbuild {
         const line = `${path ?? name} cannot be loaded: ${messageOf(error)}`;
         throw new CodedError('ERR_MODULE_INVALID', line, {}, { cause: error });
       }
-      cause ??= error;
     }
   }
-  const line = 'building actors and tasks needs one more package: npm install --save-dev esbuild';
-  throw new CodedError('ERR_MODULE_INVALID', line, {}, { cause });
+  return undefined;
 }
 
 function loadUncached(load: NodeJS.Require, path: string): typeof Esbuild {

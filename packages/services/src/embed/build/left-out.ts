@@ -1,22 +1,40 @@
-/** Warns of files and packages that a source loads in ways which a bundler does not follow. It sees only literal names. */
+/**
+ * Warns of what a source needs and the build lacks: files and packages that it loads in ways which a bundler does not
+ * follow, and features of the app's own compiler. It sees only literal names.
+ */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
 import { sourceExtension } from '../../jobs/built-folders.ts';
 import { packageNameOf } from './bundler.ts';
+import type { Tsconfig } from './tsconfig.ts';
 
 const relativeUrl =
   /\b(?:new URL|taskUrl(?:<[^;\n]*?>)?)\(\s*['"`]([^'"`$:\n]+)['"`]\s*,\s*(?:import\.meta\.url|__filename)/g;
 const namedRequire = /\b(\w+)\s*=\s*(?:\w+\.)?createRequire\(/g;
 const callWithText = /\b(createRequire\([^()]*\)|\w+)\(\s*['"`]([^'"`$\n]+)['"`]\s*\)/g;
+const commentOrText = /\/\*[\s\S]*?\*\/|\/\/.*|(['"])(?:\\.|(?!\1)[^\\\n])*\1|`(?:\\[\s\S]|[^\\`])*`/g;
+
+const features = [
+  {
+    use: /\bimport\.meta\.env\b/,
+    line: 'import.meta.env is undefined in the build: read process.env, and set the variable where the server runs',
+  },
+  { use: /\bimport\.meta\.glob\b/, line: 'import.meta.glob is undefined in the build: import each file' },
+];
+const decoratorMetadata = {
+  use: /(?<![^\s(,{;])@[A-Za-z_$]/,
+  line:
+    'the build ignores emitDecoratorMetadata, so this decorator gets no types: if it needs them, name them in its ' +
+    'arguments, or import the class from a package that tsc has compiled',
+};
 
 /** @param modules the real paths of the folder's modules */
 export function leftOutBy(source: string, modules: readonly string[], external: readonly string[]): string[] {
   if (!sourceExtension.test(source) || !isFile(source)) return [];
   const text = readFileSync(source, 'utf8');
   const warnings: string[] = [];
-  const warn = (index: number, line: string) =>
-    warnings.push(`${relative('.', source)}:${text.slice(0, index).split('\n').length}: ${line}`);
+  const warn = (index: number, line: string) => warnings.push(`${placeOf(source, text, index)}: ${line}`);
   for (const { 1: name = '', index } of text.matchAll(relativeUrl)) {
     const path = resolve(dirname(source), name);
     const stem = stemOf(isFile(path) ? realpathSync(path) : path);
@@ -36,6 +54,23 @@ export function leftOutBy(source: string, modules: readonly string[], external: 
     );
   }
   return warnings;
+}
+
+/** Warns of the first use of each feature that esbuild lacks. */
+export function featuresMissedBy(source: string, { emitsDecoratorMetadata }: Tsconfig): string[] {
+  if (!sourceExtension.test(source) || !isFile(source)) return [];
+  // Of comments and strings, only the line ends and the expressions of templates remain.
+  const code = readFileSync(source, 'utf8').replace(commentOrText, (text) =>
+    (text.match(text.startsWith('`') ? /\$\{[^}]*\}|\n/g : /\n/g) ?? [' ']).join(''),
+  );
+  return [...features, ...(emitsDecoratorMetadata ? [decoratorMetadata] : [])].flatMap(({ use, line }) => {
+    const index = code.search(use);
+    return index < 0 ? [] : `${placeOf(source, code, index)}: ${line}`;
+  });
+}
+
+function placeOf(source: string, text: string, index: number): string {
+  return `${relative('.', source)}:${text.slice(0, index).split('\n').length}`;
 }
 
 function stemOf(path: string): string {

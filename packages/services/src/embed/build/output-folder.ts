@@ -1,4 +1,4 @@
-/** Reads and replaces the folder `.quorate`. */
+/** Reads and writes the folder `.quorate`, and the builds for tests beside it. */
 import {
   cpSync,
   lstatSync,
@@ -8,14 +8,17 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CodedError, messageOf, systemClock, systemErrorName } from '@quorate/core';
+import { testOutputName } from '../../jobs/built-folders.ts';
+import type { SourceHashes } from './source-hashes.ts';
 
 export const outputName = '.quorate';
 
-/** The field `quorate` in the output's `package.json`. */
+/** The field `quorate` in the output's `package.json`. A build of 0.7.0 lacks `external`, `hashes` and `project`. */
 export interface Manifest {
   /** The folder of the sources, relative to the working directory of the build. */
   readonly folder: string;
@@ -24,11 +27,17 @@ export interface Manifest {
   readonly files: readonly string[];
   /** Only a development build has one. It changes with each save of a source, and is the query of each module's URL. */
   readonly developmentId?: string | undefined;
+  readonly external?: readonly string[];
+  readonly hashes?: SourceHashes | undefined;
+  /** The path from the folder around the output up to the working directory of the build, if the output lies below that. */
+  readonly project?: string | undefined;
 }
 
+const stagingPrefix = `${outputName}-staging-`;
 const stagingName = /^\.quorate-staging-\w{6}$/;
 /** A build needs its staging folder only while it writes the files. */
 const abandonedAfterMs = 600_000;
+const unusedAfterMs = 24 * 3_600_000;
 /** An attempt fails only if another build has moved the output meanwhile. */
 const attemptsMax = 20;
 
@@ -51,12 +60,60 @@ export function manifestIn(output: string): Manifest | undefined {
  * @throws CodedError ERR_FOREIGN_DATA, ERR_DISK_FULL, ERR_DISK_FAILED
  */
 export function replaceOutput(output: string, files: ReadonlyMap<string, string>, manifest: Manifest): void {
+  write(output, files, manifest, (built) => exchange(built, output));
+}
+
+/**
+ * For an output that is named by its content. It is never replaced, because other test workers may be loading it.
+ * Afterwards, the builds for tests that nobody has used for a day are deleted.
+ * @throws CodedError ERR_DISK_FULL, ERR_DISK_FAILED
+ */
+export function provideTestOutput(
+  output: string,
+  files: ReadonlyMap<string, string>,
+  manifest: Manifest,
+): void {
+  const parent = dirname(output);
+  if (!exists(output))
+    write(output, files, manifest, (built) => {
+      try {
+        renameSync(built, output);
+      } catch (error) {
+        if (!exists(output)) throw error;
+      }
+    });
+  try {
+    const now = new Date(systemClock.wallMs());
+    utimesSync(output, now, now);
+    for (const name of readdirSync(parent).filter((one) => testOutputName.test(one))) {
+      const path = join(parent, name);
+      if (!isOlderThan(unusedAfterMs, path) || reasonToKeep(path) !== undefined) continue;
+      // The rename comes first, so that no test finds a folder that is partly deleted.
+      const staging = mkdtempSync(join(parent, stagingPrefix));
+      try {
+        renameSync(path, join(staging, name));
+      } finally {
+        rmSync(staging, { recursive: true, force: true });
+      }
+    }
+  } catch {
+    // Another worker is deleting the same folder, or another user owns it. Neither is a reason to fail a test.
+  }
+}
+
+/** @param place moves the written folder to `output` */
+function write(
+  output: string,
+  files: ReadonlyMap<string, string>,
+  manifest: Manifest,
+  place: (built: string) => void,
+): void {
   const parent = dirname(output);
   let staging: string | undefined;
   try {
     mkdirSync(parent, { recursive: true });
     removeAbandoned(parent);
-    staging = mkdtempSync(`${output}-staging-`);
+    staging = mkdtempSync(join(parent, stagingPrefix));
     const built = join(staging, 'built');
     const own = new Map([
       ['.gitignore', '*\n'],
@@ -66,7 +123,7 @@ export function replaceOutput(output: string, files: ReadonlyMap<string, string>
       mkdirSync(dirname(join(built, path)), { recursive: true });
       writeFileSync(join(built, path), text);
     }
-    exchange(built, output);
+    place(built);
   } catch (cause) {
     if (cause instanceof CodedError) throw cause;
     const errno = systemErrorName(cause);
@@ -133,11 +190,14 @@ function reasonToKeep(output: string): string | undefined {
 
 /** A build that was killed has left its staging folder. */
 function removeAbandoned(parent: string): void {
-  for (const name of readdirSync(parent).filter((one) => stagingName.test(one))) {
-    const stats = lstatSync(join(parent, name), { throwIfNoEntry: false });
-    if (stats !== undefined && systemClock.wallMs() - stats.mtimeMs > abandonedAfterMs)
+  for (const name of readdirSync(parent).filter((one) => stagingName.test(one)))
+    if (isOlderThan(abandonedAfterMs, join(parent, name)))
       rmSync(join(parent, name), { recursive: true, force: true });
-  }
+}
+
+function isOlderThan(ageMs: number, path: string): boolean {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  return stats !== undefined && systemClock.wallMs() - stats.mtimeMs > ageMs;
 }
 
 function exists(path: string): boolean {

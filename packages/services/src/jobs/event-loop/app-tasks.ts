@@ -42,7 +42,7 @@ export function appTasks(cluster: ActorSource, replacements: Replacements, root?
       return ['invalid', failureOfThrown(error)];
     }
     try {
-      const url = root === undefined ? moduleUrlOf(module) : new URL(`./${module}`, root).href;
+      const url = moduleUrlOf(module, root);
       // With `embed`, the path of a source leads to a built module, which may be replaced.
       const [, replacement] = replacements.find(([{ href }]) => href === url) ?? [];
       if (replacement !== undefined) return replacement;
