@@ -13,7 +13,10 @@ grants. It changes no existing table, and no routine of this or a later release.
 An app whose role owns the routines replaces them by itself.
 
 The output includes the tables for storage.postgres.actors: 'rows'. To add them
-to a schema that is in use, run it there, and repeat the grants.
+to a schema that is in use, run it there, and repeat the grants. With that
+option, the role also needs EXECUTE on the function set_config, which every role
+has unless it was revoked:
+  GRANT EXECUTE ON FUNCTION pg_catalog.set_config TO shop;
 
 For the role shop:
   GRANT USAGE ON SCHEMA quorate TO shop;

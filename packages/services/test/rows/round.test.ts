@@ -50,9 +50,7 @@ async function commitOf({ isWoken = false, committedAtMs = 1_000 }): Promise<Row
     kind: 1,
     code: (Reflect.get(order, rowSupportKey) as RowSupport).code,
     newClaims: () => () => ({ isClaimed: true }),
-    onPrepared: () => {
-      ms = committedAtMs;
-    },
+    onPrepared: () => undefined,
     onStored: () => undefined,
   } as unknown as RunnerParts);
   const view = new View({ name: 'order', requireRoomFor: () => undefined }, new Defaults(), time.now());
@@ -65,6 +63,7 @@ async function commitOf({ isWoken = false, committedAtMs = 1_000 }): Promise<Row
     isWoken,
   });
   view.messages.set(1, { message, attempts: 0, trace: undefined });
+  ms = committedAtMs;
   await runner.run(view, [], 500);
   return commits[0];
 }

@@ -26,6 +26,12 @@ export const rowSupportKey: unique symbol = Symbol.for('quorate.row-support');
 /** The property under which the state machine of the tools has its `RowInspector`. */
 export const rowInspectorKey: unique symbol = Symbol.for('quorate.row-inspector');
 
+/** For how long other instances leave a wake or a lane to the one that has claimed it. The routines contain it. */
+export const rowClaimMs = 2_000;
+
+/** How many rows one search of a poll claims, unless it has a limit. The routines contain it. */
+export const rowClaimsPerPoll = 256;
+
 /** A string with one character for each byte. */
 type Bytes = string;
 
@@ -103,7 +109,8 @@ export interface ClaimCursors {
  * that mark. For an instance that does not name the mark, it is ordinary work whose claim has expired.
  */
 export interface ShedPoll extends ClaimCursors {
-  readonly mark: string;
+  /** With null, it claims ordinary work whatever its mark. That is the only way to give the routines a limit for such work. */
+  readonly mark: string | null;
   readonly most: number;
   /** The actors whose wakes and lanes are to be marked. */
   readonly wakes: readonly Bytes[];
@@ -190,8 +197,11 @@ export interface RowHost {
 /** The actors of one definition. Both methods reject with a `CodedError` at the deadline. */
 export interface RowKind {
   readonly kind: number;
-  /** @returns a function that returns the result, or throws what a state machine would */
-  propose(command: unknown, bytes: number, deadlineMs: number): Promise<() => unknown>;
+  /**
+   * @param signal aborts when the caller has left. A call that still waits for a round then does not run.
+   * @returns a function that returns the result, or throws what a state machine would
+   */
+  propose(command: unknown, bytes: number, deadlineMs: number, signal?: AbortSignal): Promise<() => unknown>;
   /** @param signal aborts when the caller has left. A query that waits for a change has an infinite deadline. */
   query(query: unknown, deadlineMs: number, signal?: AbortSignal): Promise<unknown>;
   /** For the health. It continues a sentence about the node. */
@@ -244,7 +254,7 @@ export interface RowMessage {
   readonly inspectorKey?: string;
   readonly input: Uint8Array;
   readonly timeoutMs: number;
-  /** Names a query that its caller may cancel. */
+  /** Names a query or proposal that its caller may cancel. */
   readonly ticket?: string;
 }
 

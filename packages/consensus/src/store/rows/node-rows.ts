@@ -54,8 +54,8 @@ export class NodeRows {
   readonly #supports = new WeakMap<RowKind, RowSupport>();
   /** The former kinds of removed definitions. Each runs here again once another instance or a message has named it. */
   readonly #removed = new Map<string, number>();
-  /** The queries that can be cancelled, by their tickets. */
-  readonly #queries = new Map<string, AbortController>();
+  /** The queries and proposals that can be cancelled, by their tickets. */
+  readonly #cancellable = new Map<string, AbortController>();
   /** Both are set before the node gets its first message. */
   #log!: RowsLog;
   #rows!: Promise<OpenRows>;
@@ -92,15 +92,15 @@ export class NodeRows {
 
   async receive(message: RowMessage): Promise<RowAnswer> {
     const { action, ticket = '' } = message;
-    const query = action === 'query' && ticket !== '' ? new AbortController() : undefined;
-    if (query !== undefined) this.#queries.set(ticket, query);
+    const cancellable = action !== 'cancel' && ticket !== '' ? new AbortController() : undefined;
+    if (cancellable !== undefined) this.#cancellable.set(ticket, cancellable);
     try {
-      return answerSome([null], await this.#serve(message, query?.signal));
+      return answerSome([null], await this.#serve(message, cancellable?.signal));
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       return { code: error.code, message: error.message, details: error.details };
     } finally {
-      this.#queries.delete(ticket);
+      this.#cancellable.delete(ticket);
     }
   }
 
@@ -165,7 +165,7 @@ export class NodeRows {
   async #serve(message: RowMessage, signal: AbortSignal | undefined): Promise<() => unknown> {
     const { action, name, input, timeoutMs, ticket = '' } = message;
     if (action === 'cancel') {
-      this.#queries.get(ticket)?.abort(new CodedError('ERR_ABORTED', 'the caller has left', {}));
+      this.#cancellable.get(ticket)?.abort(new CodedError('ERR_ABORTED', 'the caller has left', {}));
       return () => null;
     }
     const deadlineMs = this.#parts.clock.nowMs() + timeoutMs;
@@ -189,7 +189,7 @@ export class NodeRows {
       const known = this.#kinds.get(name);
       const isKnown = known !== undefined && known.kind === message.kind && !message.inspectorKey;
       const kind = isKnown ? known : await this.#within(timeoutMs, name, this.#receiverOf(message));
-      if (action === 'propose') return kind.propose(decoded, input.length, deadlineMs);
+      if (action === 'propose') return kind.propose(decoded, input.length, deadlineMs, signal);
       answer = await kind.query(decoded, deadlineMs, signal);
     } else answer = await (await this.#within(timeoutMs, name, this.#rows)).catalog.serve(message);
     return () => answer;

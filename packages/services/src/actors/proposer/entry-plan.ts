@@ -37,6 +37,10 @@ const suspectsMax = 128;
 /** The part of an entry's free bytes that the messages of one actor may take. */
 const bytesShare = 1 / 4;
 
+export function describeThreadless(run: Run): string {
+  return `${describeHandler(run)} is slow for other actors, and waits for a thread`;
+}
+
 export class EntryPlan {
   readonly tasks: Task[] = [];
   readonly draft: Draft;
@@ -230,12 +234,7 @@ export class EntryPlan {
     if (!hasThread && task.message?.handler === suspect.name)
       this.#crowded = (this.#crowded ?? new Set<string>()).add(suspect.name);
     if (hasThread) this.#suspects = (this.#suspects ?? new Set<string>()).add(task.id);
-    else
-      this.#postpone(
-        task,
-        `${describeHandler(suspect)} is slow for other actors, and waits for a thread`,
-        threadRetryMs,
-      );
+    else this.#postpone(task, describeThreadless(suspect), threadRetryMs);
     return hasThread;
   }
 

@@ -100,7 +100,7 @@ export class Proposer implements EffectSource {
     return `cannot serve the actors "${mail.name}" (${failure.line})`;
   }
 
-  get slowTurns(): Pick<SlowTurns, 'actors' | 'graceMs' | 'isSuspect' | 'roomFor'> {
+  get slowTurns(): Pick<SlowTurns, 'actors' | 'graceMs' | 'isSuspect' | 'roomFor' | 'threadsFor'> {
     return this.#parts.slow;
   }
 

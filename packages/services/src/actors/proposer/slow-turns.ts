@@ -126,10 +126,14 @@ export class SlowTurns {
     let running = 0;
     for (const turn of this.#byActor.values())
       if (turn.exchange.endedAtMs === undefined && handlerOf(turn.run) === handlerOf(run)) running++;
+    return running < this.threadsFor(run) && threads.admitsSlow();
+  }
+
+  /** How many threads a slow handler may occupy with this run. */
+  threadsFor(run: Run): number {
     const wasSlow = this.#suspects.get(handlerOf(run))?.actors.has(run.id);
     const wasQuick = this.#quickActorsOf(run)?.has(run.id);
-    const threadsMax = threadsPerHandler[wasSlow ? 'slowActor' : wasQuick ? 'quickActor' : 'otherActor'];
-    return running < threadsMax && threads.admitsSlow();
+    return threadsPerHandler[wasSlow ? 'slowActor' : wasQuick ? 'quickActor' : 'otherActor'];
   }
 
   /** How many waiting runs like this one an entry is likely to reach, given that it ends at its first slow turn. */

@@ -26,7 +26,7 @@ export class Batch {
   /** How many messages of each actor were handled, or have failed. */
   readonly reached = new Map<string, number>();
   /** The actors for which no handler has run. */
-  readonly unreached: string[] = [];
+  readonly unreached = new Set<string>();
   readonly #view: View;
   readonly #stamp: BatchOptions['stamp'];
   readonly #written: [LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]][] = [];
@@ -78,7 +78,7 @@ export class Batch {
         change !== undefined ||
         view.left.has(id) ||
         (isWake && mail === undefined && dueTimeOf(actor) > view.wall.nowMs);
-      if (!isDone && !held.has(id) && !entries?.discarded) this.unreached.push(id);
+      if (!isDone && !held.has(id) && !entries?.discarded) this.unreached.add(id);
       const hasPlace = turn === 'own' || entries?.hasFetched;
       if (hasPlace && isDone && !held.has(id) && !entries?.discarded && !loaded.keepsTurn)
         this.rows.passed.push(textKey(id));

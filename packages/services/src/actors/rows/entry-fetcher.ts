@@ -50,13 +50,16 @@ export class EntryFetcher {
     return this.#trips > 0;
   }
 
+  get wasAsked(): boolean {
+    return this.#wasAsked;
+  }
+
   /** A slow handler can go on asking. @returns what the next load of the actor should know */
-  endRound(): Misses | undefined {
+  endRound(isReached: boolean): Misses | undefined {
     this.#isRoundOver = true;
     if (this.discarded !== undefined) return this.#misses;
-    const { discardedRuns } = this.#misses;
-    // The round may have ended before its run, which must not be discarded again and again.
-    if (!this.#wasAsked && discardedRuns > 0) return { spans: [], discardedRuns };
+    // What a discarded run has lacked is kept until the actor has run.
+    if (!isReached && !this.#wasAsked && this.#misses.discardedRuns > 0) return this.#misses;
     // An actor that needs many trips would only lose rounds.
     return this.#trips > discardedRunsMax ? { spans: [], discardedRuns: discardedRunsMax } : undefined;
   }

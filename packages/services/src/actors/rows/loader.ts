@@ -97,12 +97,12 @@ export class Loader {
   }
 
   /** To be called when the handlers of a round have returned, or were found to be slow. */
-  noteMisses(view: View): void {
+  noteMisses(view: View, unreached: ReadonlySet<string>): void {
     if (!this.#parts.hasCollections) return;
     for (const { id, entries, isWoken, mail } of view.ready) {
       const known = this.#misses[isWoken || mail ? 'wakes' : 'calls'];
       if (known.size > missesMax) known.clear();
-      const misses = entries?.endRound();
+      const misses = entries?.endRound(!unreached.has(id));
       if (misses === undefined) known.delete(id);
       else known.set(id, misses);
     }

@@ -1,12 +1,19 @@
 /** Claims the due wakes and lanes of all definitions, sweeps them and looks for their jobs, with one statement at a time. */
 import { createHash } from 'node:crypto';
-import type { MailCursor, RowClaims, RowHost, RowPoll, RowPollResult } from '@quorate/consensus/internal';
+import {
+  type MailCursor,
+  type RowClaims,
+  type RowHost,
+  type RowPoll,
+  type RowPollResult,
+  rowClaimsPerPoll,
+} from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
-import type { Message } from '../message.ts';
 import { textKey, textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
-import type { Claim } from './batch-contents.ts';
+import type { Claims } from './batch-contents.ts';
 import type { JobOutbox } from './job-outbox.ts';
+import type { Need } from './loader.ts';
 import { Steps } from './steps.ts';
 import type { WakeQueue } from './wake-queue.ts';
 
@@ -17,8 +24,8 @@ export interface Polled {
   /** Whether its code has lately been too old for an actor. */
   readonly yields: boolean;
   readonly outbox: Pick<JobOutbox, 'isAwaited' | 'newJobsFrom' | 'notePoll'>;
-  /** @param ahead counts the messages of the same commit to each slow handler */
-  claimOf(message: Message, ahead: Map<string, number>): Claim;
+  /** For the messages of one commit to this definition. */
+  newClaims(): Claims;
   wake(ids: readonly string[]): void;
   deliver(id: string, found?: MailCursor): void;
   noteFailure(line: string): void;
@@ -36,6 +43,8 @@ interface Cursors extends ClaimCursors {
   rewindsJobs: boolean;
   /** The handlers of which this instance has shed work, until none of that is left. */
   readonly shed: Map<string, ClaimCursors>;
+  /** False if the routines have turned out to be too old for a `ShedPoll`. They may have been replaced by the next rewind. */
+  takesLimits: boolean;
   /** These two are by the monotonic clock. */
   sweepAtMs: number;
   rewindAtMs: number;
@@ -48,7 +57,7 @@ const pollMsMin = 5;
 const sweepEveryMs = 2_000;
 /** A commit that an outage has delayed can add rows behind the cursors. */
 const rewindEveryMs = 30_000;
-const rewound = { wakesFromMs: 0, lanesFromMs: 0, keysFromMs: 0, rewindsJobs: true };
+const rewound = { wakesFromMs: 0, lanesFromMs: 0, keysFromMs: 0, rewindsJobs: true, takesLimits: true };
 
 export class Poller {
   readonly #host: RowHost;
@@ -78,6 +87,14 @@ export class Poller {
     return undefined;
   }
 
+  /** A commit of this instance has left messages to this definition in the tables, for lack of room. */
+  noteUnclaimed(name: string): void {
+    const wakes = this.find(name)?.wakes;
+    if (wakes === undefined) return;
+    wakes.isBehind.mail = true;
+    if (wakes.canCatchUp) this.#steps.within(0);
+  }
+
   /** @param dueMs an agreed time at which a wake is due */
   expect(dueMs: number): void {
     if (Number.isFinite(dueMs))
@@ -93,7 +110,7 @@ export class Poller {
     try {
       const polls = polled.map((one) => this.#requestOf(...one, isAgreed));
       for (const [at, result] of (await rows.poll(startMs, polls)).entries())
-        this.#note(...(polled[at] as [Polled, Cursors]), result);
+        this.#note(...(polled[at] as [Polled, Cursors]), polls[at] as RowPoll, result, startMs);
     } catch (error) {
       for (const [one] of polled) one.noteFailure(messageOf(error));
     }
@@ -111,36 +128,40 @@ export class Poller {
     for (const handler of unmarked.keys())
       if (!cursors.shed.has(handler))
         cursors.shed.set(handler, { wakesFromMs: cursors.wakesFromMs, lanesFromMs: cursors.lanesFromMs });
-    if (!wakes.hasRoomForMail || !wakes.hasRoomForTimers) this.#steps.within(pollEveryMs / 10);
+    for (const [handler, from] of cursors.shed) {
+      if (unmarked.has(handler)) continue;
+      // The handler is quick again, and the ordinary search has passed its marked rows.
+      cursors.shed.delete(handler);
+      cursors.wakesFromMs = Math.min(cursors.wakesFromMs, from.wakesFromMs);
+      cursors.lanesFromMs = Math.min(cursors.lanesFromMs, from.lanesFromMs);
+    }
     if (wakes.hasShedMany) this.#steps.within(pollMsMin);
-    const claimsFrom = ({ wakesFromMs, lanesFromMs }: ClaimCursors, hasRoom: boolean) => ({
-      lanesFromMs: hasRoom && wakes.hasRoomForMail ? lanesFromMs : null,
-      wakesFromMs: hasRoom && isAgreed && wakes.hasRoomForTimers ? wakesFromMs : null,
-    });
+    const [forTimers, forMail] = [isAgreed ? wakes.roomForPoll('timers') : 0, wakes.roomForPoll('mail')];
+    // A claim with a limit cannot skip marked rows.
+    const isLimited = (room: number): boolean =>
+      room > 0 && room < rowClaimsPerPoll && cursors.takesLimits && cursors.shed.size === 0;
+    const limited = { mark: null, wakes: [], lanes: [], wakesFromMs: null, lanesFromMs: null };
+    const { wakesFromMs, lanesFromMs } = cursors;
     return {
       kind,
       yields,
-      ...claimsFrom(cursors, true),
+      wakesFromMs: forTimers > 0 && !isLimited(forTimers) ? wakesFromMs : null,
+      lanesFromMs: forMail > 0 && !isLimited(forMail) ? lanesFromMs : null,
       wantsJobs: outbox.isAwaited,
       newJobsFrom: cursors.rewindsJobs ? 0 : outbox.newJobsFrom,
       keysFromMs: isAgreed && nowMs >= cursors.sweepAtMs ? cursors.keysFromMs : null,
-      shed: Array.from(cursors.shed, ([handler, from]) => {
-        const [needs, most] = [unmarked.get(handler) ?? [], wakes.roomOf(handler)];
-        return {
-          mark: markOf(handler),
-          most,
-          ...claimsFrom(from, most > 0),
-          wakes: needs.flatMap(({ id, isWoken }) => (isWoken ? [textKey(id)] : [])),
-          lanes: needs.flatMap(({ id, mail }) => (mail ? [{ ...mail, id: textKey(id) }] : [])),
-        };
-      }),
+      shed: [
+        ...shedPolls(wakes, cursors, unmarked, isAgreed),
+        ...(isLimited(forTimers) ? [{ ...limited, most: forTimers, wakesFromMs }] : []),
+        ...(isLimited(forMail) ? [{ ...limited, most: forMail, lanesFromMs }] : []),
+      ],
     };
   }
 
-  #note(polled: Polled, cursors: Cursors, result: RowPollResult): void {
+  #note(polled: Polled, cursors: Cursors, poll: RowPoll, result: RowPollResult, polledAtMs: number): void {
     if (!this.#cursors.delete(polled)) return;
     this.#cursors.set(polled, cursors);
-    const { wakes, lanes, keys, jobs, hasGarbage } = result;
+    const { keys, jobs, hasGarbage } = result;
     if (keys !== null) {
       cursors.keysFromMs = keys.fromMs;
       if (keys.hasMore || hasGarbage) this.#steps.within(pollMsMin);
@@ -150,12 +171,20 @@ export class Poller {
       cursors.rewindsJobs = false;
       polled.outbox.notePoll(jobs);
     }
-    passOn(polled, cursors, result);
+    if (result.shed.length < poll.shed.length) cursors.takesLimits = false;
+    const ordinary = [result, ...result.shed.filter((_, at) => poll.shed[at]?.mark === null)];
+    const wakes = ordinary.find((one) => one.wakes !== null)?.wakes ?? null;
+    const lanes = ordinary.find((one) => one.lanes !== null)?.lanes ?? null;
+    passOn(polled, cursors, { wakes, lanes });
     this.#noteShed(polled, cursors, result);
+    const { isBehind } = polled.wakes;
     // Work for newer code comes back, and must not keep the database busy.
-    if (polled.yields) return;
-    if (lanes !== null && lanes.nextMs !== null) this.#steps.within(pollMsMin);
-    this.expect(wakes?.nextMs ?? Number.POSITIVE_INFINITY);
+    if (polled.yields) return void Object.assign(isBehind, { timers: false, mail: false });
+    const nextMs = wakes?.nextMs ?? Number.POSITIVE_INFINITY;
+    isBehind.timers = wakes === null ? this.#time.now().isAgreed : nextMs <= polledAtMs;
+    isBehind.mail = lanes === null || lanes.nextMs !== null;
+    if (polled.wakes.canCatchUp) this.#steps.within(pollMsMin);
+    if (nextMs > polledAtMs) this.expect(nextMs);
   }
 
   #noteShed(polled: Polled, { shed }: Cursors, result: RowPollResult): void {
@@ -170,6 +199,25 @@ export class Poller {
       }
     }
   }
+}
+
+function shedPolls(
+  wakes: WakeQueue,
+  { shed }: Cursors,
+  unmarked: ReadonlyMap<string, readonly Need[]>,
+  isAgreed: boolean,
+): RowPoll['shed'] {
+  return Array.from(shed, ([handler, { wakesFromMs, lanesFromMs }]) => {
+    const [needs, most] = [unmarked.get(handler) ?? [], wakes.roomOf(handler)];
+    return {
+      mark: markOf(handler),
+      most,
+      wakesFromMs: most > 0 && isAgreed ? wakesFromMs : null,
+      lanesFromMs: most > 0 ? lanesFromMs : null,
+      wakes: needs.flatMap(({ id, isWoken }) => (isWoken ? [textKey(id)] : [])),
+      lanes: needs.flatMap(({ id, mail }) => (mail ? [{ ...mail, id: textKey(id) }] : [])),
+    };
+  });
 }
 
 function passOn(polled: Polled, cursors: ClaimCursors, { wakes, lanes }: RowClaims): void {

@@ -2,12 +2,12 @@
 import type { RowHost } from '@quorate/consensus/internal';
 import { CodedError, onAbort } from '@quorate/core';
 import { SharedDeadline } from '../../client/shared-deadline.ts';
-import { errorAtDeadline, othersWentFirst } from '../caller/call-errors.ts';
+import { type Delay, errorAtDeadline } from '../caller/call-errors.ts';
 
 export class Request<Result> {
   readonly promise: Promise<Result>;
   /** What it waits for. While that is its `commit`, it may take effect even after its deadline. */
-  awaits: 'rows' | 'turn' | 'timer' | 'commit' = 'rows';
+  awaits: 'rows' | 'timer' | 'commit' | Delay = 'rows';
   isSettled = false;
   readonly #host: RowHost;
   readonly #deadline: SharedDeadline | undefined;
@@ -48,7 +48,8 @@ export class Request<Result> {
       this.reject(
         new CodedError('ERR_OUTCOME_UNKNOWN', `no answer in time; it may still take effect${cause}`, {}),
       );
-    else if (this.awaits === 'turn' && outage === undefined) this.reject(errorAtDeadline(othersWentFirst));
+    else if (typeof this.awaits === 'object' && outage === undefined)
+      this.reject(errorAtDeadline(this.awaits));
     else this.reject(new CodedError('ERR_NO_QUORUM', `no answer in time; it had no effect${cause}`, {}));
   }
 
@@ -62,12 +63,8 @@ export class Request<Result> {
 }
 
 /** The oldest items of a queue, which stay in it. */
-export function firstOf<Item>(
-  queue: Iterable<Item>,
-  count: number,
-  isEnough?: (item: Item) => boolean,
-): Item[] {
+export function firstOf<Item>(queue: Iterable<Item>, count: number): Item[] {
   const first: Item[] = [];
-  for (const item of queue) if (first.push(item) >= count || isEnough?.(item)) break;
+  for (const item of queue) if (first.push(item) >= count) break;
   return first;
 }

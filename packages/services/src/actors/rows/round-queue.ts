@@ -1,15 +1,18 @@
 /** The calls and wakes of one definition that wait for a round. The two kinds take turns. */
 import type { HandlerThreads, MailCursor, RowHost } from '@quorate/consensus/internal';
 import { messageOf } from '@quorate/core';
+import { othersWentFirst } from '../caller/call-errors.ts';
 import { type AnyCall, actorCommandKind, turnMs } from '../message.ts';
 import { keyedOutcomeOf, outcomeOf } from '../replicated/call-outcomes.ts';
 import type { Backlogs } from './backlogs.ts';
 import type { Loader, Need } from './loader.ts';
 import { MailCursors } from './mail-cursors.ts';
-import { firstOf, Request } from './request.ts';
+import { Pace, type Progress, roundSize } from './pace.ts';
+import type { Patience } from './reading/read-queue.ts';
 import type { RoundResult, RoundRunner } from './round.ts';
 import { Steps } from './steps.ts';
 import { dueTimeOf, type View } from './view.ts';
+import { type SlowMethods, type WaitingCall, WaitingCalls } from './waiting-calls.ts';
 import type { WakeQueue } from './wake-queue.ts';
 
 export interface RoundQueueParts {
@@ -26,14 +29,13 @@ export interface RoundQueueParts {
   readonly onFailure: (line: string) => void;
 }
 
-interface WaitingCall extends Need {
-  readonly call: AnyCall;
-  readonly bytes: number;
-  readonly request: Request<() => unknown>;
+interface Outcome extends Progress {
+  /** Whether something is done, has changed its actor, or can run in the next round. */
+  readonly hasAdvanced: boolean;
 }
 
 /** Rounds shrink while they are slow or fail, so that a commit stays well within the patience of its connection. */
-const round = { sizeMin: 16, sizeMax: 1_024, slowMs: 1_000, argumentBytesMax: 4 * 2 ** 20 };
+const slowStepMs = 1_000;
 /** The pause grows while all work waits for other instances, or for slow timers. */
 const [pauseMsMin, pauseMsMax] = [2, 20];
 const turnMsMax = 8 * turnMs;
@@ -41,16 +43,28 @@ const turnMsMax = 8 * turnMs;
 export class RoundQueue {
   readonly #parts: RoundQueueParts;
   readonly #steps: Steps;
-  readonly #calls = new Set<WaitingCall>();
+  readonly #calls: WaitingCalls;
+  readonly #callPace = new Pace();
   readonly #wakes: WakeQueue;
   readonly #cursors: MailCursors;
-  #size = round.sizeMax;
+  readonly #slow: SlowMethods;
+  #sizeMax = roundSize.max;
   #pauseMs = 0;
   /** An instance with a slow link gets longer turns. */
   #turnMs = turnMs;
 
   constructor(parts: RoundQueueParts) {
     this.#parts = parts;
+    const { slowTurns } = parts.runner.proposer;
+    this.#slow = {
+      get actors() {
+        return slowTurns.actors;
+      },
+      isSuspect: (run) => slowTurns.isSuspect(run),
+      roomFor: (run) => slowTurns.roomFor(run, parts.threads),
+      threadsFor: (run) => slowTurns.threadsFor(run),
+    };
+    this.#calls = new WaitingCalls(parts.host);
     this.#wakes = parts.wakes;
     this.#cursors = new MailCursors(parts.host.clock);
     this.#steps = new Steps(parts.host.clock, () => this.#step());
@@ -62,15 +76,10 @@ export class RoundQueue {
   }
 
   /** See `RowKind.propose`. */
-  call(call: AnyCall, bytes: number, deadlineMs: number): Promise<() => unknown> {
-    const request = new Request<() => unknown>(this.#parts.host, deadlineMs, () =>
-      this.#calls.delete(waiting),
-    );
-    const key = call[0] === actorCommandKind.keyedCall ? call[5] : undefined;
-    const waiting: WaitingCall = { id: call[1], key, call, bytes, request };
-    this.#calls.add(waiting);
+  call(call: AnyCall, bytes: number, patience: Patience): Promise<() => unknown> {
+    const answer = this.#calls.add(call, bytes, patience, this.#sizeBy(this.#callPace));
     this.#steps.within(0);
-    return request.promise;
+    return answer;
   }
 
   /** Without ids, it only records the defaults that are missing. */
@@ -85,89 +94,89 @@ export class RoundQueue {
     this.#steps.within(0);
   }
 
+  #sizeBy({ size }: Pace): number {
+    return Math.min(size, this.#sizeMax);
+  }
+
   async #step(): Promise<void> {
-    const { host, threads, runner, onFailure } = this.#parts;
+    const { host, runner, onFailure, pollSoon } = this.#parts;
     const beganAtMs = host.clock.nowMs();
-    let [bytes, hasAdvanced, hasFailed] = [0, false, false];
-    const calls = firstOf(this.#calls, this.#size, (call) => {
-      bytes += call.bytes;
-      return bytes >= round.argumentBytesMax;
-    });
+    let ofCalls: Outcome | undefined;
+    let ofWakes: Outcome | undefined;
+    let hasFailed = false;
+    const calls = this.#calls.first(this.#sizeBy(this.#callPace), this.#slow);
     try {
-      if (calls.length > 0) hasAdvanced = await this.#runCalls(calls);
+      if (calls.length > 0) ofCalls = await this.#runCalls(calls);
     } catch (error) {
       hasFailed = true;
       for (const { request } of calls) request.reject(error);
     }
-    const { slowTurns } = runner.proposer;
-    const wakes = this.#wakes.take(this.#size, {
-      actors: slowTurns.actors,
-      roomFor: (run) => slowTurns.roomFor(run, threads),
-    });
+    const wakes = this.#wakes.take(this.#sizeBy(this.#wakes.pace), this.#slow);
     try {
-      if (wakes.length > 0 || runner.proposer.mayLackDefaults)
-        hasAdvanced = (await this.#runWakes(wakes)) || hasAdvanced;
+      if (wakes.length > 0 || runner.proposer.mayLackDefaults) ofWakes = await this.#runWakes(wakes);
     } catch (error) {
       hasFailed = true;
       // Their claims expire, and a later poll finds them again.
       onFailure(messageOf(error));
     }
-    this.#wakes.endRound();
-    if (wakes.length > 0 && (this.#wakes.hasShedMany || this.#wakes.hasRunDry)) this.#parts.pollSoon();
-    const tookMs = host.clock.nowMs() - beganAtMs;
-    this.#size = within(
-      round.sizeMin,
-      round.sizeMax,
-      hasFailed || tookMs > round.slowMs ? this.#size / 2 : 2 * this.#size,
-    );
+    const nowMs = host.clock.nowMs();
+    const tookMs = nowMs - beganAtMs;
+    if (ofCalls !== undefined) this.#callPace.note(ofCalls, tookMs);
+    if (ofWakes !== undefined) this.#wakes.pace.note(ofWakes, tookMs);
+    this.#wakes.endRound(this.#slow, nowMs);
+    if (wakes.length > 0 && this.#wakes.needsPoll) pollSoon();
+    const sizeMax = hasFailed || tookMs > slowStepMs ? this.#sizeMax / 2 : 2 * this.#sizeMax;
+    this.#sizeMax = within(2 * roundSize.min, roundSize.max, sizeMax);
     this.#turnMs = within(turnMs, turnMsMax, Math.ceil(Math.max(3 * tookMs, 0.9 * this.#turnMs)));
     // A postponed task needs up to two steps to come back, and would otherwise run again and again.
-    slowTurns.graceMs = this.#turnMs - turnMs;
+    runner.proposer.slowTurns.graceMs = this.#turnMs - turnMs;
+    const hasAdvanced = ofCalls?.hasAdvanced || ofWakes?.hasAdvanced;
     this.#pauseMs = hasAdvanced ? 0 : within(pauseMsMin, pauseMsMax, this.#pauseMs + 1);
-    if (this.#calls.size > 0 || !this.#wakes.isEmpty) this.#steps.within(this.#pauseMs);
+    if (!this.#calls.isEmpty || !this.#wakes.isEmpty) this.#steps.within(this.#pauseMs);
   }
 
-  /** @returns whether a call was answered, or can run in the next round */
-  async #runCalls(taken: readonly WaitingCall[]): Promise<boolean> {
+  async #runCalls(taken: readonly WaitingCall[]): Promise<Outcome> {
     const [view, covered] = await this.#load(taken);
     const running: WaitingCall[] = [];
     for (const one of covered) {
-      if (view.loaded.get(one.id)?.turn === 'other') this.#awaitTurn(one);
+      if (view.loaded.get(one.id)?.turn === 'other') this.#calls.awaitTurn(one);
       else if (!one.request.isSettled) running.push(one);
     }
-    if (running.length === 0) return false;
+    if (running.length === 0)
+      return { done: covered.length, discarded: 0, passedOver: 0, hasAdvanced: false };
     for (const loaded of view.loaded.values())
       if (loaded.turn === 'own' && this.#wakes.hasMail(loaded.id)) loaded.keepsTurn = true;
     for (const { request } of running) request.awaits = 'commit';
-    const { logged, stored, lost } = await this.#run(
+    const { logged, stored, lost, unreached } = await this.#run(
       view,
       running.map(({ call }) => call),
     );
+    const late = this.#passedOver(view, unreached);
+    let [discarded, passedOver] = [0, 0];
     logged.forEach((call, at) => {
-      const one = running[at] as WaitingCall;
-      if (lost.has(one.id)) this.#awaitTurn(one);
-      else if (call[1] === undefined && view.loaded.get(one.id)?.entries?.discarded)
-        one.request.awaits = 'rows';
-      else
-        one.request.resolve(() =>
+      const { id, request } = running[at] as WaitingCall;
+      if (lost.has(id)) this.#calls.awaitTurn(running[at] as WaitingCall);
+      else if (call[1] === undefined && view.loaded.get(id)?.entries?.discarded) {
+        discarded++;
+        request.awaits = 'rows';
+      } else if (call[1] === undefined && late.has(id)) {
+        passedOver++;
+        request.awaits = othersWentFirst;
+      } else
+        request.resolve(() =>
           call[0] === actorCommandKind.call
             ? outcomeOf(stored, call)
             : keyedOutcomeOf(stored, view.keys, call),
         );
     });
-    return running.some(({ id }) => !lost.has(id));
+    const hasAdvanced = running.some(({ id }) => !lost.has(id));
+    return { done: covered.length - discarded - passedOver, discarded, passedOver, hasAdvanced };
   }
 
-  /** It goes to the end of the queue, so that a contested actor holds up no other. */
-  #awaitTurn(call: WaitingCall): void {
-    call.request.awaits = 'turn';
-    if (this.#calls.delete(call)) this.#calls.add(call);
-  }
-
-  /** @returns whether a wake is done, has changed its actor, or can run in the next round */
-  async #runWakes(needs: readonly Need[]): Promise<boolean> {
+  async #runWakes(needs: readonly Need[]): Promise<Outcome> {
     const [view, covered] = await this.#load(needs);
-    for (const need of needs.slice(covered.length)) this.#wakes.add(need);
+    const uncovered = needs.slice(covered.length);
+    for (const need of uncovered) this.#wakes.add(need);
     for (const { id, mail } of view.ready) if (mail !== undefined) this.#cursors.noteLoaded(id, mail.found);
     const { stored, lost, withMail, reached, unreached } = await this.#run(view, []);
     this.#parts.loader.noteReached(view, reached);
@@ -178,12 +187,27 @@ export class RoundQueue {
         this.#wakes.add(mail === undefined ? need : { ...need, mail: this.#cursors.of(need.id, mail.found) });
     }
     for (const id of unreached) if (!view.threadless.has(id)) this.#wakes.noteUnreached(id);
-    const { slowTurns } = this.#parts.runner.proposer;
-    for (const run of view.threadless.values()) if (slowTurns.isSuspect(run)) this.#wakes.awaitThread(run);
-    return (
-      stored.includes(true) ||
-      view.ready.some(({ id, entries }) => entries?.discarded || !this.#wakes.has(id))
-    );
+    for (const run of view.threadless.values()) if (this.#slow.isSuspect(run)) this.#wakes.awaitThread(run);
+    const late = this.#passedOver(view, unreached);
+    const discarded = view.ready.flatMap(({ id, entries }) => (entries?.discarded === 'missed' ? [id] : []));
+    const unfinished = new Set([...discarded, ...late, ...uncovered.map(({ id }) => id)]);
+    for (const { id } of needs) this.#wakes.noteLeftover(id, !unfinished.has(id));
+    return {
+      done: needs.length - unfinished.size,
+      discarded: discarded.length,
+      passedOver: late.size,
+      hasAdvanced:
+        stored.includes(true) ||
+        view.ready.some(({ id, entries }) => entries?.discarded || !this.#wakes.has(id)),
+    };
+  }
+
+  /** The unreached actors that have lacked only time. They keep their places, where others could block the queue. */
+  #passedOver({ loaded, threadless }: View, unreached: ReadonlySet<string>): Set<string> {
+    const ids = new Set(unreached);
+    for (const id of [...this.#slow.actors, ...threadless.keys()]) ids.delete(id);
+    for (const id of ids) if (loaded.get(id)?.entries?.wasAsked) ids.delete(id);
+    return ids;
   }
 
   async #load<One extends Need>(needs: readonly One[]): Promise<[View, covered: One[]]> {

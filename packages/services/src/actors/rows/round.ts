@@ -28,7 +28,7 @@ export interface RoundParts {
 export interface RunnerParts extends RoundParts {
   readonly newClaims: () => Claims;
   /** Called when the handlers have returned, or were found to be slow. */
-  readonly onPrepared: (view: View) => void;
+  readonly onPrepared: (view: View, unreached: ReadonlySet<string>) => void;
   readonly onStored: (output: Pick<RowContents, 'sent' | 'jobs'>) => void;
 }
 
@@ -71,7 +71,6 @@ export class RoundRunner {
       stamp: { ms: view.wall.startMs, isAgreed: view.wall.isAgreed },
       threads,
     });
-    onPrepared(view);
     const entry = typeof prepared === 'object' ? prepared : undefined;
     const effects = entry && decodeEffects(entry.effects);
     const isWake = calls.length === 0;
@@ -80,6 +79,7 @@ export class RoundRunner {
     const claims = newClaims();
     const batch = new Batch(view, effects, { kind, turnMs, agreedMs, isWake, claims, stamp: host.stamp() });
     const { rows, withMail, reached, unreached } = batch;
+    onPrepared(view, unreached);
     const logged = (entry?.commands ?? []) as RoundResult['logged'];
     let stored: boolean[] = [];
     try {

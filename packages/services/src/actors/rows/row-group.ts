@@ -2,12 +2,12 @@
 import type { MailCursor, RowContents, RowKind } from '@quorate/consensus/internal';
 import { optionInvalid } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
-import { type ActorQuery, type ActorView, isCall, type Message } from '../message.ts';
+import { type ActorQuery, type ActorView, isCall } from '../message.ts';
 import { runOf } from '../proposer/turn-exchange.ts';
 import { textOf } from '../replicated/pages/bytes.ts';
 import { handlerOf } from '../thread/ban-list.ts';
 import { Backlogs } from './backlogs.ts';
-import type { Claim } from './batch-contents.ts';
+import type { Claims } from './batch-contents.ts';
 import { isJobCommand, JobOutbox } from './job-outbox.ts';
 import { Loader } from './loader.ts';
 import { markOf, type Polled, type Poller } from './poller.ts';
@@ -58,10 +58,13 @@ export class RowGroup implements RowKind, Polled {
     const runner = new RoundRunner({
       ...parts,
       newClaims: () => {
-        const ahead = new Map<string, number>();
-        return (message) => parts.poller.find(message.to)?.claimOf(message, ahead) ?? {};
+        const byName = new Map<string, Claims | undefined>();
+        return (message) => {
+          if (!byName.has(message.to)) byName.set(message.to, parts.poller.find(message.to)?.newClaims());
+          return byName.get(message.to)?.(message) ?? {};
+        };
       },
-      onPrepared: (view): void => loader.noteMisses(view),
+      onPrepared: (view, unreached): void => loader.noteMisses(view, unreached),
       onStored: (output) => {
         backlogs.noteStored(output);
         this.#passOn(output);
@@ -120,8 +123,8 @@ export class RowGroup implements RowKind, Polled {
     return this.#recent(this.#left) !== undefined;
   }
 
-  propose(command: unknown, bytes: number, deadlineMs: number): Promise<() => unknown> {
-    if (isCall(command)) return this.#queue.call(command, bytes, deadlineMs);
+  propose(command: unknown, bytes: number, deadlineMs: number, signal?: AbortSignal): Promise<() => unknown> {
+    if (isCall(command)) return this.#queue.call(command, bytes, { deadlineMs, signal });
     if (isJobCommand(command)) return this.outbox.propose(command, deadlineMs);
     throw optionInvalid('command', command, 'a command of DurableActors');
   }
@@ -145,15 +148,22 @@ export class RowGroup implements RowKind, Polled {
   }
 
   /** The surplus of a slow handler gets its mark at once, which saves loading each receiver only to shed it. */
-  claimOf(message: Message, ahead: Map<string, number>): Claim {
-    const run = runOf({ id: message.toId, number: 0, call: undefined, message });
-    if (this.#runner.proposer.slowTurns.isSuspect(run)) {
-      const handler = handlerOf(run);
-      const count = ahead.get(handler) ?? 0;
-      if (this.wakes.sheds(run, count)) return { mark: markOf(handler) };
-      ahead.set(handler, count + 1);
-    }
-    return { isClaimed: this.wakes.hasRoomForMail };
+  newClaims(): Claims {
+    const { wakes } = this;
+    const room = wakes.roomForSent;
+    const [claimed, ahead] = [new Set<string>(), new Map<string, number>()];
+    return (message) => {
+      const { toId: id } = message;
+      const run = runOf({ id, number: 0, call: undefined, message });
+      if (this.#runner.proposer.slowTurns.isSuspect(run)) {
+        const handler = handlerOf(run);
+        const count = ahead.get(handler) ?? 0;
+        if (wakes.sheds(run, count)) return { mark: markOf(handler) };
+        ahead.set(handler, count + 1);
+      }
+      if (!wakes.hasMail(id) && claimed.size < room) claimed.add(id);
+      return { isClaimed: wakes.hasMail(id) || claimed.has(id) };
+    };
   }
 
   wake(ids: readonly string[]): void {
@@ -174,8 +184,12 @@ export class RowGroup implements RowKind, Polled {
 
   /** This instance goes on with what it has stored, so that nothing waits for a poll. */
   #passOn({ sent, jobs }: Pick<RowContents, 'sent' | 'jobs'>): void {
+    const { poller } = this.#parts;
+    const behind = new Set<string>();
     for (const { to, toId, isClaimed } of sent)
-      if (isClaimed) this.#parts.poller.find(to)?.deliver(textOf(toId));
+      if (isClaimed) poller.find(to)?.deliver(textOf(toId));
+      else if (isClaimed === false) behind.add(to);
+    for (const name of behind) poller.noteUnclaimed(name);
     if (jobs.length > 0) this.outbox.noteEnqueued();
   }
 

@@ -2,10 +2,11 @@
  * The actors whose timers or messages wait for a round. Each sort has its own room, so its backlog does not stop the other.
  * Those that wait for the thread of a slow handler take neither room, and are loaded only when they can get one.
  */
-import type { MailCursor } from '@quorate/consensus/internal';
+import { type MailCursor, rowClaimMs } from '@quorate/consensus/internal';
 import { handlerOf, type Run } from '../thread/ban-list.ts';
 import type { Need } from './loader.ts';
 import { earlierOf } from './mail-cursors.ts';
+import { Pace } from './pace.ts';
 import { firstOf } from './request.ts';
 
 interface Threadless {
@@ -28,11 +29,16 @@ export interface SlowHandlers {
   roomFor(run: Run): number;
 }
 
+type Sort = 'timers' | 'mail';
+
 const roomMax = 1_024;
 /** For each handler. So many keep its threads busy until the next poll, and more would outwait their claims. */
 const threadlessMax = 32;
 
 export class WakeQueue {
+  readonly pace = new Pace();
+  /** Whether due work of each sort may rest in the tables for lack of room. Later messages then line up behind it. */
+  readonly isBehind: Record<Sort, boolean> = { timers: false, mail: false };
   readonly #timers = new Set<string>();
   readonly #mail = new Map<string, MailCursor>();
   readonly #threadless = new Map<string, Threadless>();
@@ -40,27 +46,40 @@ export class WakeQueue {
   readonly #shed = new Map<string, Shed>();
   /** The actors that the current round has taken from a list. They keep their places until it ends. */
   readonly #taken = new Map<string, Threadless>();
+  /** The actors that a round has taken, and has not got to run. They come first, so that none outwaits its claim. */
+  readonly #resumed = new Set<string>();
+  /** The actors that have had their turn, and have more to do. They take no room, or they could keep all others out. */
+  readonly #served = new Set<string>();
+  #overfullSinceMs: number | undefined;
 
   get isEmpty(): boolean {
     return this.#timers.size + this.#mail.size + this.#threadless.size === 0;
   }
 
-  get hasRoomForTimers(): boolean {
-    return this.#timers.size < roomMax;
+  /** How many further actors a commit may claim for their messages. */
+  get roomForSent(): number {
+    return this.isBehind.mail ? 0 : this.#roomFor('mail');
   }
 
-  get hasRoomForMail(): boolean {
-    return this.#mail.size < roomMax;
+  /** How many further actors a poll may claim. It waits until that is worth a statement. */
+  roomForPoll(sort: Sort): number {
+    const room = this.#roomFor(sort);
+    return room < Math.min(roomMax, this.pace.claimsMax) / 4 ? 0 : room;
+  }
+
+  /** Whether there is room for work that rests in the tables. */
+  get canCatchUp(): boolean {
+    return (['timers', 'mail'] as const).some((sort) => this.isBehind[sort] && this.roomForPoll(sort) > 0);
+  }
+
+  get needsPoll(): boolean {
+    const hasRunDry = [...this.#shed.keys()].some((handler) => this.roomOf(handler) === threadlessMax);
+    return hasRunDry || this.hasShedMany || this.canCatchUp;
   }
 
   /** If so, a poll should mark them before their claims expire. */
   get hasShedMany(): boolean {
     return [...this.#shed.values()].some(({ unmarked }) => unmarked.length >= threadlessMax);
-  }
-
-  /** Whether a handler with shed work has become quicker than the polls. */
-  get hasRunDry(): boolean {
-    return [...this.#shed.keys()].some((handler) => this.roomOf(handler) === threadlessMax);
   }
 
   /** How many further actors may wait for the threads of this handler. */
@@ -105,10 +124,13 @@ export class WakeQueue {
       this.#release(id);
     }
     const ids = new Set(released);
+    for (const id of this.#resumed)
+      if (ids.size < count && (this.#timers.has(id) || this.#mail.has(id))) ids.add(id);
     const sorts = [firstOf(this.#timers, count), firstOf(this.#mail.keys(), count)];
     // They alternate, because a load may cover only the first needs.
     for (let at = 0; sorts.some((sort) => at < sort.length); at++)
       for (const { [at]: id } of sorts) if (id !== undefined && ids.size < count) ids.add(id);
+    for (const id of ids) this.#forgetPlace(id);
     return Array.from(ids, (id) => ({ id, isWoken: this.#timers.delete(id), mail: this.#takeMail(id) }));
   }
 
@@ -121,8 +143,21 @@ export class WakeQueue {
     if (taken !== undefined) this.awaitThread(taken.run);
   }
 
-  endRound(): void {
+  /** To be called for each actor of a round, when what it has left to do is back in the queue. */
+  noteLeftover(id: string, hasHadTurn: boolean): void {
+    if (this.#timers.has(id) || this.#mail.has(id)) (hasHadTurn ? this.#served : this.#resumed).add(id);
+  }
+
+  endRound(slow: SlowHandlers, nowMs: number): void {
     this.#taken.clear();
+    for (const [handler, { run, unmarked }] of this.#shed) {
+      if (Number.isFinite(slow.roomFor(run))) continue;
+      // The handler is quick again, and its list would hold it back. Its marked rows count as ordinary work from now on.
+      this.#shed.delete(handler);
+      for (const need of unmarked) this.add(need);
+      Object.assign(this.isBehind, { timers: true, mail: true });
+    }
+    this.#dropSurplus(slow, nowMs);
   }
 
   /** Moves the work of an actor that this run holds up to the list of its handler, or sheds it. */
@@ -130,6 +165,7 @@ export class WakeQueue {
     const { id } = run;
     const before = this.#threadless.get(id);
     this.#release(id);
+    this.#forgetPlace(id);
     // A slow timer holds up the messages of its actor, but a slow message no timer.
     const isWoken = (run.kind === 'timer' || before?.isWoken === true) && this.#timers.delete(id);
     const mail = this.#takeMail(id);
@@ -167,6 +203,40 @@ export class WakeQueue {
   /** A poll has found no further marked work of this handler. */
   noteDrained(handler: string): void {
     if (this.#shed.get(handler)?.unmarked.length === 0) this.#shed.delete(handler);
+  }
+
+  #roomFor(sort: Sort): number {
+    const [own, other] = sort === 'mail' ? [this.#mail, this.#timers] : [this.#timers, this.#mail];
+    if (own.size >= roomMax) return 0;
+    const [ofOwn = 0, ofOther = 0] = [own, other].map((ids) => {
+      let count = ids.size;
+      for (const id of this.#served) if (ids.has(id)) count--;
+      return count;
+    });
+    const { claimsMax } = this.pace;
+    return Math.max(0, claimsMax - ofOwn - Math.min(ofOther, Math.floor(claimsMax / 2)));
+  }
+
+  /**
+   * If the pace has fallen, the claims at the end of the queue expire, and other instances take that work too. So this one
+   * forgets it, until a poll finds it again. A brief fall drops nothing, because the work would rest until its claim ends.
+   */
+  #dropSurplus(slow: SlowHandlers, nowMs: number): void {
+    const [kept, count] = [2 * this.pace.claimsMax, this.#timers.size + this.#mail.size];
+    this.#overfullSinceMs = count > kept ? (this.#overfullSinceMs ?? nowMs) : undefined;
+    if (nowMs - (this.#overfullSinceMs ?? nowMs) < rowClaimMs) return;
+    const needed = new Set([...slow.actors, ...this.#resumed]);
+    for (const ids of [this.#timers, this.#mail])
+      for (const id of [...ids.keys()].slice(Math.ceil((ids.size * kept) / count))) {
+        if (needed.has(id)) continue;
+        ids.delete(id);
+        this.#served.delete(id);
+      }
+  }
+
+  #forgetPlace(id: string): void {
+    this.#resumed.delete(id);
+    this.#served.delete(id);
   }
 
   #release(id: string): void {

@@ -29,6 +29,11 @@ const causes: readonly (readonly [RegExp, ErrorCode, advice: string])[] = [
   ],
   [/^3D000 |no such database/, 'ERR_NOT_ALLOWED', 'create the database, or correct the URL'],
   [
+    /^42501 .*\bset_config\b/,
+    'ERR_NOT_ALLOWED',
+    'grant the role EXECUTE on the function pg_catalog.set_config',
+  ],
+  [
     /^42501 /,
     'ERR_NOT_ALLOWED',
     'grant the role CONNECT on the database, USAGE on the schema, and SELECT, INSERT, UPDATE and DELETE on its tables',

@@ -133,7 +133,8 @@ export class RowClient {
       if (timeoutMs <= 0)
         throw this.#unanswered('ERR_NO_QUORUM', 'no answer in time; the call had no effect');
       if (!this.#parts.node.isOpen()) continue;
-      const ticket = action === 'query' && signal !== undefined ? randomUUID() : undefined;
+      const ticket =
+        (action === 'query' || action === 'propose') && signal !== undefined ? randomUUID() : undefined;
       const message: RowMessage = {
         type: 'rows',
         action,
