@@ -43,7 +43,7 @@ export interface MeteredLoad {
   readonly calm: FiguresDuring | undefined;
   /**
    * The median write of the calm time, or the median read in a load without writes. If there is no such figure, it is
-   * the median until the end of the first second that has one.
+   * the lowest that the median so far has been at the end of a second, which neither a cold start nor a stall raises.
    */
   readonly usualLatencyMs: number | undefined;
   /** In the order in which they began. */
@@ -56,12 +56,18 @@ export interface MeteredLoad {
 class OperationKind {
   readonly latency = new LatencyHistogram();
   readonly silences = new SilenceLog();
-  usualMs: number | undefined;
+  calmMedianMs: number | undefined;
+  lowestMedianMs: number | undefined;
 
-  /** Takes the median so far for the usual latency, if there is one. */
-  noteUsual(): void {
+  noteMedian(): void {
+    const medianMs = this.medianMs();
+    if (medianMs !== undefined) this.lowestMedianMs = Math.min(medianMs, this.lowestMedianMs ?? medianMs);
+  }
+
+  /** Undefined unless most operations so far have succeeded. */
+  medianMs(): number | undefined {
     const medianMs = this.latency.percentileMs(50);
-    if (medianMs !== null && medianMs !== failedMs) this.usualMs = medianMs;
+    return medianMs === null || medianMs === failedMs ? undefined : medianMs;
   }
 }
 
@@ -110,7 +116,7 @@ export class LoadMeter implements Meter {
     const latency = new LatencyHistogram();
     for (const kind of [this.#reads, this.#writes]) {
       latency.add(kind.latency);
-      kind.noteUsual();
+      kind.calmMedianMs = kind.medianMs();
     }
     const { ok } = this.#counts;
     this.#calm = {
@@ -180,7 +186,7 @@ export class LoadMeter implements Meter {
       slices: this.#slices,
       hasWrites,
       calm: this.#calm,
-      usualLatencyMs: watched.usualMs,
+      usualLatencyMs: watched.calmMedianMs ?? watched.lowestMedianMs,
       periods: this.#periods.map((period) => period.figures()),
       silences: watched.silences.end(nowMs - this.#beganMs),
     };
@@ -230,7 +236,7 @@ export class LoadMeter implements Meter {
     this.#timeline.push({ second: this.#timeline.length, ...ended(this.#second) });
     this.#whole.add(this.#second);
     this.#second.reset();
-    for (const kind of [this.#reads, this.#writes]) if (kind.usualMs === undefined) kind.noteUsual();
+    for (const kind of [this.#reads, this.#writes]) kind.noteMedian();
   }
 }
 

@@ -53,6 +53,11 @@ test('a stall of a running cluster is an outage even if most operations have wai
   expect(observedOutages(meter.end(10_000))).toMatchObject([{ atMs: 1_992, healedAtMs: 10_000 }]);
 });
 
+test('a slow first second of a running cluster does not hide an outage', () => {
+  const meter = written(10, { 0: 500, 500: 400, 1500: 600 });
+  expect(observedOutages(meter.end(3_000))).toContainEqual(expect.objectContaining({ atMs: 1_500 }));
+});
+
 test('a gap that begins just before the next fault belongs to that fault only', () => {
   const faults = faultsOf(written(20, { 1500: 200, 2000: 400 }), [1_001, 2_001]);
   expect(faults.map(({ outages }) => outages)).toEqual([

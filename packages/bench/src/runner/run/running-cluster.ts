@@ -25,8 +25,7 @@ export const runningClusterNotes = `A running cluster:
   --config takes the file of "quorate serve", and runs the workload kv on that
   cluster. It writes only keys under a fresh prefix in quorate-bench/, and
   removes them afterwards. It injects no faults, but reports each outage of at
-  least ${outageMin.ms} ms and ${outageMin.medians} times the median latency of the first second.
-  Use --rate to limit the load.
+  least ${outageMin.ms} ms and ${outageMin.medians} times the usual latency. Use --rate to limit the load.
   Ctrl-C ends the load and shows the result; a second one exits without it.
   If the cluster has no store yet, the run creates it with --shards and
   --replicas, which cannot be changed later.`;
