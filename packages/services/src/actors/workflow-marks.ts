@@ -6,6 +6,9 @@ import type { InspectedActor } from './message.ts';
 /** This actor of a workflow's group is no run. It lists the runs that need attention. A stored format. */
 export const troublesId = '\0troubles';
 
+/** Under this key, a handler's first argument has a text that no other handler gets. In a simulation it follows from the seed. */
+export const nonceKey: unique symbol = Symbol.for('quorate.nonce');
+
 export function isWorkflow(tasks: Iterable<string | URL>): boolean {
   return [...tasks].some((task) => String(task) === workflowTask);
 }

@@ -286,6 +286,8 @@ export type Query =
   /** One shard's share of a page. It ignores locks. */
   | readonly ['listShare', prefix: string, after: string | null, shards: number]
   | readonly ['size']
+  /** The version in force. A feature that needs every member to have some release, but no command of its own, asks this. */
+  | readonly ['version']
   /** From 0.3.0 on. Null unless `layOut` would leave the answer as it is. */
   | readonly ['layout']
   | readonly ['transaction', id: TransactionId]

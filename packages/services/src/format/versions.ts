@@ -111,6 +111,7 @@ export const callVersions: CallVersions = {
   isHeldBack: 8,
   outcomes: 8,
   unmarkedJobs: 8,
+  version: 9,
 };
 
 /** Every release has this version. */

@@ -285,7 +285,7 @@ export class JobTable {
     for (const task of tasks) {
       const job = this.#jobOf(task);
       if (end !== 'revoked') task.losses += 1;
-      const failure = failureAfter(end, task.losses);
+      const failure = failureAfter(end, task.losses, this.#context.version);
       if (failure === undefined) this.#queue(task);
       else {
         job.addFailure(task, 'fail', failure);

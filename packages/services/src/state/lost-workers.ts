@@ -55,7 +55,8 @@ export interface WaitingTask extends TaskKey {
 export type WorkerEnd = 'revoked' | 'expired' | 'expired-blameless';
 
 /** Undefined if the task runs again. @param losses including this one */
-export function failureAfter(end: WorkerEnd, losses: number): Failure | undefined {
+export function failureAfter(end: WorkerEnd, losses: number, version: number): Failure | undefined {
   if (end !== 'expired' || losses < lossesOf.failure) return undefined;
-  return failureOf(`its worker was lost ${losses} times`);
+  const failure = failureOf(`its worker was lost ${losses} times`);
+  return version >= 9 ? { ...failure, code: 'ERR_LEASE_EXPIRED' } : failure;
 }

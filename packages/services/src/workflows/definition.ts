@@ -1,10 +1,11 @@
 /** The API for writing workflows. Every app loads it, so the code that reads a definition is in `workflow-code.ts`. */
 import type { DurableActorDefinition } from '../actors/handlers.ts';
+import type { RunMethods, WorkflowDefinition } from '../actors/workflow-types.ts';
+
+export type { WorkflowDefinition };
 
 /** It is registered, because a bundle of the app's modules may hold another copy of this package. */
 export const optionsKey = Symbol.for('quorate.workflow');
-
-declare const typesKey: unique symbol;
 
 /** The first argument of a step, and of its `undo`. */
 export interface StepContext {
@@ -12,7 +13,7 @@ export interface StepContext {
   readonly key: string;
   /** Counts the recorded failures, from 1. An attempt that was interrupted is repeated under the same number. */
   readonly attempt: number;
-  /** Aborts when the attempt has timed out, or its worker has stopped or lost the run. */
+  /** Aborts when the attempt has timed out, or its worker has stopped or lost the run. See also `interruptible`. */
   readonly signal: AbortSignal;
 }
 
@@ -22,8 +23,8 @@ export type StepFunction = (context: StepContext, ...args: any[]) => unknown;
 export interface StepOptions {
   readonly run: StepFunction;
   /**
-   * Runs with the step's `key` and arguments if the run fails or is cancelled after any attempt has begun. It therefore has
-   * to tolerate a step that had no effect.
+   * Runs with the step's `key` and arguments if its scope or run is undone after any attempt has begun. It can overtake an
+   * attempt that has timed out, so it has to void the key, also if the step has had no effect yet.
    */
   readonly undo?: StepFunction | undefined;
   /** How often a failed attempt is repeated, at most 100. `NonRetryableError` ends the retries. Default: 20. */
@@ -32,6 +33,18 @@ export interface StepOptions {
   readonly backoff?: { readonly delayMs?: number; readonly delayMsMax?: number } | undefined;
   /** An attempt that takes longer fails with `ERR_ASK_TIMEOUT`. Default: no limit. */
   readonly attemptTimeoutMs?: number | undefined;
+  /** Aborts the `signal` of an attempt in flight when its scope or run stops. Default: `false`, which lets the attempt end. */
+  readonly interruptible?: boolean | undefined;
+  /** With `stuck`, a step that has used up its retries makes its run stuck, and is tried again later. Default: `fail`. */
+  readonly exhausted?: 'fail' | 'stuck' | undefined;
+}
+
+/** The options of {@link Flow.scope}. */
+export interface ScopeOptions {
+  /** Once the function has returned, its undos are forgotten, so that no later failure undoes it. Default: `false`. */
+  readonly final?: boolean | undefined;
+  /** After this long, the scope stops as if its function had thrown `ERR_ASK_TIMEOUT`. Default: no limit. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** Rejects an `undo` that expects something other than its step's arguments, such as the result. */
@@ -52,37 +65,44 @@ type StepCalls<Steps> = {
 type ActorCalls<Definition> =
   Definition extends DurableActorDefinition<unknown, infer Methods>
     ? { readonly [Name in keyof Methods]: Called<Methods[Name]> }
-    : Record<string, (...args: unknown[]) => Promise<unknown>>;
+    : Definition extends WorkflowDefinition<infer Input>
+      ? { readonly [Name in keyof RunMethods<Input>]: Called<RunMethods<Input>[Name]> }
+      : Record<string, (...args: unknown[]) => Promise<unknown>>;
 
-/** The first argument of a workflow's `run`. You can destructure it, except for `nowMs`, which changes. */
+/** The first argument of a workflow's `run`. You can destructure it, except for `nowMs` and `isReplaying`, which change. */
 export interface Flow<Steps = unknown> {
   /** The id of the run. */
   readonly id: string;
-  /** The `version` of the code that began this run. */
+  /** The `version` of the code that started this run. */
   readonly version: number;
   /** The time of the latest entry in the run's history. Unlike `Date.now()`, it is the same in every replay. */
   readonly nowMs: number;
-  /** Each runs its step and returns the result. A final failure is an `Error` with the thrown `message`, `code` and `details`. */
+  /** Whether the code has been here in an earlier turn, or is only being checked. Use it for logging, and for nothing else. */
+  readonly isReplaying: boolean;
+  /** Each runs its step and returns the result. A final failure is an `Error` that resembles the thrown one. */
   readonly steps: StepCalls<Steps>;
   /** A durable timer. */
   sleep(ms: number): Promise<void>;
+  /** A durable timer that ends at a time, in milliseconds since 1970. Unlike a `sleep`, no outage before it delays it. */
+  sleepUntil(atMs: number): Promise<void>;
   /** The value of the notice of that name, whether it has arrived already or arrives later. */
   waitFor<Value = unknown>(name: string): Promise<Value>;
-  /** The methods of a durable actor. Each call takes effect exactly once. */
+  /** The value that `append` has given that round of the name. The first round is 0. */
+  waitForRound<Value = unknown>(name: string, round: number): Promise<Value>;
+  /** The methods of a durable actor or of another run. Each call takes effect exactly once. */
   call<Definition = unknown>(name: string, id: string): ActorCalls<Definition>;
   /** Runs another workflow, and returns its result. A child that is unfinished when its parent ends is cancelled. */
   child<Definition = WorkflowDefinition>(
     name: string,
     input: Definition extends WorkflowDefinition<infer Input> ? Input : never,
   ): Promise<Definition extends WorkflowDefinition<never, infer Result> ? Result : never>;
-  /** Registers a function that runs if the run fails or is cancelled. The latest runs first. */
+  /**
+   * Runs a part of the workflow that can fail by itself. If `body` throws or times out, the steps that it has in flight end
+   * and its undos run, and only then does this call throw.
+   */
+  scope<Result>(body: () => Result | Promise<Result>, options?: ScopeOptions): Promise<Result>;
+  /** Registers a function that runs if its scope or the run fails, or the run is cancelled. The latest runs first. */
   undo(action: () => unknown): void;
-}
-
-/** The result of {@link defineWorkflow}. */
-export interface WorkflowDefinition<Input = unknown, Result = unknown> {
-  /** Exists only for the compiler. */
-  readonly [typesKey]: { run(input: Input): Result };
 }
 
 /**

@@ -1,8 +1,9 @@
 /** Feeds the entries of a history to a `Program`, and finds out whether its code fits them. It does no I/O. */
 import { bytesOf } from '../format/value.ts';
+import { guarded, within } from './ambient.ts';
+import { FlowCalls } from './flow-calls.ts';
 import { Program, type ProgramHost, undoErrorsMax } from './program.ts';
-import { guarded } from './rejections.ts';
-import { type Entry, type RunState, sleepAfter } from './run-format.ts';
+import { type Alarm, type Entry, type Failure, type RunState, sleepAfter } from './run-format.ts';
 import { type Wish, Wishes } from './wishes.ts';
 import type { WorkflowCode } from './workflow-code.ts';
 
@@ -11,6 +12,7 @@ export type RunTerms = Pick<RunState, 'runId' | 'version' | 'isForced' | 'cancel
 type Answer = Extract<Entry, { kind: 'asked' | 'settled' }>;
 
 const shownWaitsMax = 20;
+const needlessAlarmsMax = 100;
 /** About what the code and its promises keep for an entry, beside its value. */
 const entryBytes = 256;
 const foreignAwait = 'something that is not from its flow: do that in a step';
@@ -23,6 +25,8 @@ export class Execution implements ProgramHost {
   nowMs = 0;
   /** The number of entries that it has taken. */
   seen = 0;
+  /** The entries before this position have reached the code in an earlier turn. */
+  replaysUntil = Number.POSITIVE_INFINITY;
   /** An estimate of the memory that the code can hold on to. */
   bytes = 0;
   /** Why the code does not fit the history. The execution is then of no further use. */
@@ -33,45 +37,78 @@ export class Execution implements ProgramHost {
   readonly #drain: () => Promise<void>;
   /** In a forced run, the entries that the code has not asked for yet. */
   readonly #spare = new Map<string, Answer>();
+  /** When each sleep ends, for as long as the actor has its alarm. */
+  readonly #alarms = new Map<string, number>();
   #isTaking = false;
 
   /** @param drain resolves when no microtask is left */
   constructor(code: WorkflowCode, id: string, run: RunTerms, drain: () => Promise<void>) {
     this.id = id;
     this.run = run;
-    this.#program = new Program(code, this);
+    this.#program = new Program(
+      (input) => code.run(new FlowCalls(code, this, this.#program).flow(), input),
+      this,
+    );
     this.#drain = drain;
-    if (run.version > code.version && !run.isForced)
+    if (run.version > code.version && !run.isForced && run.cancelled !== 'early')
       this.mismatch = `the run has version ${run.version}, and this code has only version ${code.version}`;
+  }
+
+  get isReplaying(): boolean {
+    return this.seen <= this.replaysUntil;
+  }
+
+  /** The run can continue for long after these. Those of its own undos are reported with its end. */
+  get undoErrorsOfScopes(): readonly Failure[] {
+    const { root, undoErrors } = this.#program;
+    return root.phase === 'undoing' ? [] : undoErrors;
   }
 
   /** It means something only when the whole history has been taken. */
   get end(): Program['end'] {
     const { end } = this.#program;
-    if (end === undefined || end.status === 'completed') return end;
-    const forgotten = [...this.#spare.keys()]
+    if (end === undefined) return undefined;
+    const forgotten = (end.status === 'completed' ? [] : [...this.#spare.keys()])
       .filter((key) => /^(step|call|child) .*#\d+$/s.test(key))
       .map((key) => ({
         message: `${key} may not have been undone, because the forced code has not reached it`,
       }));
-    if (forgotten.length === 0) return end;
-    return { ...end, undoErrors: [...(end.undoErrors ?? []), ...forgotten].slice(0, undoErrorsMax) };
+    const undoErrors = [...this.#program.undoErrors, ...forgotten].slice(0, undoErrorsMax);
+    return undoErrors.length === 0 ? end : { ...end, undoErrors };
   }
 
   get waitingFor(): string[] {
     const names: string[] = [];
-    for (const name of this.#program.awaitedNotices)
-      if (names.push(`notice ${name}`) === shownWaitsMax) return names;
-    for (const { key, work } of this.wishes)
-      if (names.push('to' in work ? `${key} (${work.to[1]})` : key) === shownWaitsMax) break;
+    for (const name of this.#waits()) if (names.push(name) === shownWaitsMax) break;
     return names;
   }
 
   /** Why the run cannot continue. It means something only when the whole history has been taken. */
   get problem(): string | undefined {
-    const { bug, isLost, phase } = this.#program;
-    const lost = phase === 'undoing' ? lostUndo : `the code awaits ${foreignAwait}`;
+    const { bug, isLost, isUndoing } = this.#program;
+    const lost = isUndoing ? lostUndo : `the code awaits ${foreignAwait}`;
     return this.mismatch ?? bug ?? (isLost ? lost : undefined);
+  }
+
+  /** What this code would do to the run unasked, although it fits the history. A wait leaves no entry, but is in the state. */
+  surpriseFor({ status, waitingFor }: RunState): string | undefined {
+    const { end, lackedUndo } = this.#program;
+    if (status !== 'waiting') return lackedUndo;
+    const waits = new Set(this.#waits());
+    const missed = waitingFor.find((name) => !waits.has(name));
+    const stops = this.wishes.takeFresh().some(({ scope }) => scope.phase !== 'running');
+    if (missed === undefined && end === undefined && !stops) return lackedUndo;
+    return `the run waits for ${missed ?? waitingFor.join(', ')}, where the code ${this.#instead}`;
+  }
+
+  /** The alarms of sleeps that a scope has dropped. Any beyond the limit only wake the run in vain. */
+  takeNeedlessAlarms(): Alarm[] {
+    const needless: Alarm[] = [];
+    // A deploy can take back the failure of the whole function, which then needs its sleeps again.
+    if (this.#program.root.phase !== 'running' || this.wishes.droppedSleeps.size === 0) return needless;
+    for (const [key, atMs] of this.#alarms)
+      if (this.wishes.droppedSleeps.has(key) && this.#alarms.delete(key)) needless.push([atMs, key]);
+    return needless.slice(-needlessAlarmsMax);
   }
 
   /** The code gets one entry at a time, and runs until it waits again. So every replay sees the same order. */
@@ -80,9 +117,11 @@ export class Execution implements ProgramHost {
     this.bytes += entryBytes + ('value' in entry ? bytesOf(entry.value ?? null) : 0);
     if (this.mismatch !== undefined) return;
     this.nowMs = entry.atMs;
+    this.#noteAlarm(entry);
     this.#isTaking = true;
     let next: (() => void) | undefined = () => this.#deliver(entry);
-    for (; next !== undefined; next = this.#program.takeContinuation()) await guarded(next, this.#drain);
+    for (; next !== undefined; next = this.#program.takeContinuation())
+      await guarded(this.#program.root, next, this.#drain);
     this.#isTaking = false;
   }
 
@@ -96,15 +135,24 @@ export class Execution implements ProgramHost {
   noteUse(what: string): void {
     if (this.#isTaking || this.mismatch !== undefined || this.#program.end !== undefined) return;
     this.mismatch = `the code has reached ${what} after awaiting ${foreignAwait}`;
-    this.onStray?.();
+    within(undefined, () => this.onStray?.());
   }
 
   #deliver(entry: Entry): void {
     if (entry.kind === 'started') {
       if (this.run.cancelled !== 'early') this.#program.start(entry.value);
     } else if (entry.kind === 'cancelled') this.#program.cancel(entry.isQuiet === true);
-    else if (entry.kind === 'notified') this.#program.notify(entry.key, entry.value);
+    else if (entry.kind === 'notified')
+      this.#program.notices.set(entry.key, entry.round !== undefined, entry.value);
     else if (entry.kind !== 'ended') this.#match(entry);
+  }
+
+  #noteAlarm(entry: Entry): void {
+    if (entry.kind === 'asked' && entry.dueAtMs !== undefined) this.#alarms.set(entry.key, entry.dueAtMs);
+    if (entry.kind !== 'settled') return;
+    this.#alarms.delete(entry.key);
+    if (!entry.ok && entry.retryMs !== undefined)
+      this.#alarms.set(sleepAfter(entry.key), entry.atMs + entry.retryMs);
   }
 
   #match(entry: Answer): void {
@@ -117,15 +165,19 @@ export class Execution implements ProgramHost {
   }
 
   #noteUnasked(entry: Answer): void {
-    const { phase, bug, end } = this.#program;
-    // The actor also pauses after an attempt that fails during a halt.
-    const isNeedlessPause =
-      (phase === 'halting' || phase === 'undoing') && entry.key.startsWith(sleepAfter(''));
-    if (isNeedlessPause || this.wishes.droppedSleeps.has(entry.key)) return;
-    if (this.run.isForced) return void this.#spare.set(entry.key, entry);
-    const failure = bug ?? end?.error?.message;
-    const instead =
-      failure === undefined ? `asks for ${this.waitingFor.join(', ') || 'nothing'}` : `fails: ${failure}`;
-    this.mismatch = `the history has ${entry.key}, where the code ${instead}`;
+    if (this.wishes.droppedSleeps.has(entry.key)) return;
+    if (this.run.isForced) this.#spare.set(entry.key, entry);
+    else this.mismatch = `the history has ${entry.key}, where the code ${this.#instead}`;
+  }
+
+  get #instead(): string {
+    const { bug, end, failure = end?.error } = this.#program;
+    const reason = bug ?? failure?.message;
+    return reason === undefined ? `asks for ${this.waitingFor.join(', ') || 'nothing'}` : `fails: ${reason}`;
+  }
+
+  *#waits(): Generator<string> {
+    for (const name of this.#program.notices.awaited()) yield `notice ${name}`;
+    for (const { key, work } of this.wishes) yield 'to' in work ? `${key} (${work.to[1]})` : key;
   }
 }

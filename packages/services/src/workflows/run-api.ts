@@ -1,5 +1,6 @@
 /** The options and results of `Workflows`. */
 import type { CallOptions } from '@quorate/consensus';
+import type { ScheduleOptions } from '../jobs/queue/queue-options.ts';
 
 /** The options of {@link Workflows.open}. */
 export interface WorkflowsOptions extends CallOptions {
@@ -10,6 +11,15 @@ export interface WorkflowsOptions extends CallOptions {
   /** After this long, the steps of a process that has died continue elsewhere. The default is that of jobs. */
   readonly ttlMs?: number | undefined;
 }
+
+/** The options of {@link Workflows.at}. */
+export interface WorkflowRunOptions extends CallOptions {
+  /** Makes `append` safe to repeat: with the same key, it returns the same round. The other calls need no key. */
+  readonly idempotencyKey?: string | readonly string[] | undefined;
+}
+
+/** The options of {@link Workflows.schedule}. Pass either `cron` or `everyMs`. */
+export type WorkflowScheduleOptions = CallOptions & Pick<ScheduleOptions, 'cron' | 'timezone' | 'everyMs'>;
 
 /** One run, from {@link Workflows.at}. Its methods fail with `ERR_NOT_FOUND` if it does not exist, except for `start` and `remove`. */
 export interface WorkflowRun<Input = unknown, Result = unknown> {
@@ -29,13 +39,20 @@ export interface WorkflowRun<Input = unknown, Result = unknown> {
    * @throws `ERR_CONFLICT` if the notice has another value, or is new and the run has ended.
    */
   notify(name: string, value?: unknown): Promise<void>;
+  /**
+   * Adds a value to the rounds of a name, and returns its round, from 0. It is safe to repeat only with an `idempotencyKey`.
+   * @throws `ERR_CONFLICT` if the run has ended or was cancelled.
+   */
+  append(name: string, value?: unknown): Promise<number>;
   /** Stops the run and undoes it. It resolves when the request is durable, and has no effect on a run that has ended. */
   cancel(): Promise<void>;
   /** Deletes the run, and cancels its children. It undoes nothing. */
   remove(): Promise<void>;
   /**
-   * Tries a stuck run now. With `force`, the run from then on ignores differing arguments and entries that the code does
-   * not ask for, and runs the steps that its history lacks. That can repeat a step which was renamed.
+   * Tries a stuck run now. With `force`, a run that is stuck at a failing undo gives up that one undo. Any other run from
+   * then on ignores differing arguments and entries that the code does not ask for, and runs the steps that its history
+   * lacks. That can repeat a step which was renamed.
+   * @throws `ERR_CONFLICT` for `force` while the run is `running`.
    */
   retry(options?: { readonly force?: boolean | undefined }): Promise<void>;
 }
@@ -44,7 +61,7 @@ export interface WorkflowRun<Input = unknown, Result = unknown> {
 export interface WorkflowInfo<Result = unknown> {
   readonly id: string;
   readonly status: 'running' | 'waiting' | 'stuck' | 'completed' | 'failed' | 'cancelled';
-  /** That of the code which began the run. It is 0 until a worker has done so. */
+  /** That of the code which started the run. If the starter has not told it, it is 0 until a worker has begun the run. */
   readonly version: number;
   readonly startedAtMs: number;
   readonly endedAtMs: number | undefined;
@@ -55,11 +72,11 @@ export interface WorkflowInfo<Result = unknown> {
   readonly result: Result | undefined;
   /** Why the run has failed, or that it was cancelled. */
   readonly error: Error | undefined;
-  /** The first 50 errors of its undos, if any has failed. */
+  /** The first 50 errors of its undos, if any has failed. Such a run is kept until it is removed. */
   readonly undoErrors: readonly Error[] | undefined;
 }
 
-/** An entry of a run's history. A step has one when an attempt ends, and a sleep, call, child or step with an undo also when it starts. */
+/** An entry of a run's history. A step has one when an attempt ends, and a sleep, call, child, undo or step with an undo also when it starts. */
 export interface WorkflowEvent {
   readonly atMs: number;
   readonly type: 'started' | 'notified' | 'cancelling' | 'completed' | 'failed' | 'cancelled';

@@ -1,32 +1,40 @@
 /** The caller's side of one workflow, and the owner of its worker. `Workflows` documents these calls. */
 import type { ActorSource, CallOptions } from '@quorate/consensus';
-import { cleanupLimitsOf, environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
-import { CodedError } from '@quorate/core';
-import { DurableActors } from '../actors/durable-actors.ts';
+import { cleanupLimitsOf, timeoutMsOf } from '@quorate/consensus/internal';
+import { CodedError, hasCode } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
-import { callOptionsOf, ServiceGroup, servicesGroupName } from '../client/service-group.ts';
+import { callOptionsOf } from '../client/service-group.ts';
 import { checkFlag, checkName, invalid } from '../format/limits.ts';
-import { workflowQueueOf, workflowTask } from '../format/queue-messages.ts';
 import { workerDrains } from '../jobs/draining.ts';
-import { drainMsOf, Jobs, queueClientOf } from '../jobs/jobs.ts';
-import { defineTask } from '../jobs/task.ts';
-import { activeTrace } from '../tracing.ts';
-import runActor, { type Verdict } from './actor.ts';
-import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
+import { drainMsOf, Jobs } from '../jobs/jobs.ts';
+import type { Subscription } from '../watch/subscription.ts';
+import { conflicts, type Verdict } from './client-methods.ts';
+import { errorOf } from './failures.ts';
+import { type Opened, openRuns } from './open-runs.ts';
+import type {
+  WorkflowEvent,
+  WorkflowInfo,
+  WorkflowRun,
+  WorkflowRunOptions,
+  WorkflowScheduleOptions,
+  WorkflowsOptions,
+} from './run-api.ts';
 import {
   type End,
-  errorOf,
   fromPayload,
+  labelBytesMax,
   printOf,
   type RunState,
-  type TurnInput,
   toPayload,
   troublesId,
 } from './run-format.ts';
 import { eventOf, readInfo } from './run-info.ts';
 import type { RunActors } from './run-reader.ts';
-import { RunWorker } from './run-worker.ts';
-import { codeOf, labelBytesMax } from './workflow-code.ts';
+import { followHistory, watchRun } from './run-watch.ts';
+import type { RunWorker } from './run-worker.ts';
+import { schedule, unschedule } from './schedules.ts';
+import { codeOf } from './workflow-code.ts';
 
 interface Misfit {
   id: string;
@@ -34,99 +42,77 @@ interface Misfit {
 }
 
 const defaultDrainMs = 10_000;
+const askAgainMs = 200;
 /** `check` replays so many runs at the same time, so that their reads share round trips. */
 const reviewsAtOnce = 64;
 
 export class RunClient {
+  readonly #cluster: ActorSource;
   readonly #name: string;
+  /** What it tells the runs that it starts. With 0, their first worker sets the version. */
+  readonly #version: number;
   readonly #runs: RunActors;
   readonly #worker: RunWorker;
   readonly #jobs: Jobs | undefined;
-  /** In a simulation it comes from the seed. */
-  readonly #nonce: string;
-  #starts = 0;
+  readonly #starter: Opened['starter'];
 
   static async open(
     cluster: ActorSource,
     name: string,
     definition: unknown,
-    { work = true, concurrency = 100, ttlMs, ...limits }: WorkflowsOptions,
+    options: WorkflowsOptions,
   ): Promise<RunClient> {
     const code = codeOf(name, definition);
-    checkFlag('work', work);
-    const { warn, nonce, moduleOf } = environmentOf(cluster);
-    const module = moduleOf?.(name);
-    if (module?.startsWith('file:') && !module.endsWith('/workflows/actor.js'))
-      throw invalid('name', name, 'a key of stateMachines whose module is workflowActorUrl');
-    await untilMembersHaveWorkflows(cluster, limits);
-    const workerOn = (runs: RunActors) => new RunWorker(name, code, runs, cluster.clock, warn);
-    // Opening the actors first leaves no worker behind if their module is missing.
-    const plain = await DurableActors.open(cluster, name, runActor, limits);
-    if (!work) return new RunClient(name, plain, workerOn(plain), undefined, nonce());
-    await plain.close();
-
-    let provide: (worker: Promise<RunWorker>) => void = () => undefined;
-    const opened = new Promise<RunWorker>((resolve) => {
-      provide = resolve;
-    });
-    const task = defineTask(async (input: TurnInput, { signal }) => (await opened).run(input, signal));
-    const queue = workflowQueueOf(name);
-    const settings = { work: [queue], threads: false, concurrency, modules: { [workflowTask]: task } };
-    const jobs = await Jobs.open(cluster, { ...limits, ...settings, ...(ttlMs !== undefined && { ttlMs }) });
-    provide(
-      queueClientOf(jobs)
-        .reserve(queue, limits)
-        .then(() => DurableActors.open(cluster, name, runActor, { ...limits, jobs }))
-        .then(workerOn),
+    return new RunClient(
+      cluster,
+      name,
+      code.mayBeStandIn ? 0 : code.version,
+      await openRuns(cluster, name, code, options),
     );
-    const worker = await opened.catch(async (error: unknown) => {
-      await jobs.close().catch(() => undefined);
-      throw error;
-    });
-    return new RunClient(name, worker.runs, worker, jobs, nonce());
   }
 
   private constructor(
+    cluster: ActorSource,
     name: string,
-    runs: RunActors,
-    worker: RunWorker,
-    jobs: Jobs | undefined,
-    nonce: string,
+    version: number,
+    { worker, starter, jobs }: Opened,
   ) {
+    this.#cluster = cluster;
     this.#name = name;
-    this.#runs = runs;
+    this.#version = version;
+    this.#runs = worker.runs;
     this.#worker = worker;
     this.#jobs = jobs;
-    this.#nonce = nonce;
+    this.#starter = starter;
   }
 
-  at(id: string, given: CallOptions): WorkflowRun {
-    const options = { ...given };
+  at(id: string, given: WorkflowRunOptions): WorkflowRun {
+    // The other calls are safe to repeat without a key.
+    const { idempotencyKey, ...options } = { ...given };
     const run = () => this.#runs.at(checkId(id), options);
     const expectOk = (verdict: Verdict, conflict = ''): void => {
       if (verdict === 'absent') throw this.#notFound(id);
-      if (verdict === 'conflict')
-        throw new CodedError('ERR_CONFLICT', `${this.#describe(id)} ${conflict}`, { id });
+      if (verdict === 'conflict') throw this.#conflict(id, conflict);
     };
     return {
-      start: async (input) => {
-        const payload = toPayload(input);
-        const runId = printOf([this.#nonce, ++this.#starts]);
-        const verdict = await run().start(runId, printOf(fromPayload(payload)), payload, activeTrace() ?? '');
-        expectOk(verdict, 'has been started with another input');
-      },
+      start: async (input) =>
+        expectOk(
+          await this.#starter.start(checkId(id), toPayload(input), this.#version, options),
+          conflicts.start,
+        ),
       notify: async (name, value) => {
         checkName('name', name, 1, labelBytesMax);
         const payload = toPayload(value);
         const verdict = await run().notify(name, printOf(fromPayload(payload)), payload);
-        expectOk(verdict, `has ended, or has another value for the notice ${JSON.stringify(name)}`);
+        expectOk(verdict, conflicts.notify(name));
       },
+      append: (name, value) => this.#append(id, name, value, { ...options, idempotencyKey }),
       cancel: async () => expectOk(await run().cancel()),
       retry: async (how = {}) => {
         timeoutMsOf(how as object, ['force']);
         const { force = false } = how;
         checkFlag('force', force);
-        expectOk(await run().retry(force));
+        expectOk(await run().retry(force), conflicts.force);
       },
       remove: async () => void (await run().remove()),
       result: () => this.#result(id, options),
@@ -145,7 +131,31 @@ export class RunClient {
     }
   }
 
-  async *history(id: string, options: CallOptions): AsyncGenerator<WorkflowEvent> {
+  watch(id: string, options: CallOptions): Subscription<WorkflowInfo | undefined> {
+    return watchRun(this.#runs, checkId(id), options);
+  }
+
+  history(
+    id: string,
+    { follow = false, ...options }: CallOptions & { readonly follow?: boolean | undefined },
+  ): AsyncIterable<WorkflowEvent> {
+    checkFlag('follow', follow);
+    return follow
+      ? followHistory(this.#runs, checkId(id), options, () => this.#notFound(id))
+      : this.#history(id, options);
+  }
+
+  schedule(name: string, input: unknown, options: WorkflowScheduleOptions): Promise<void> {
+    return this.#withJobs(options, (jobs) =>
+      schedule(jobs, this.#name, name, { input, version: this.#version }, options),
+    );
+  }
+
+  unschedule(name: string, options: CallOptions): Promise<boolean> {
+    return this.#withJobs(options, (jobs) => unschedule(jobs, this.#name, name, options));
+  }
+
+  async *#history(id: string, options: CallOptions): AsyncGenerator<WorkflowEvent> {
     for await (const [, entry] of this.#runs.entries(checkId(id), 'history', options)) yield eventOf(entry);
   }
 
@@ -177,9 +187,41 @@ export class RunClient {
     }
   }
 
+  /** A leader of 0.7.0 lacks the method, so the call waits for its update. */
+  async #append(id: string, name: string, value: unknown, options: WorkflowRunOptions): Promise<number> {
+    checkName('name', name, 1, labelBytesMax);
+    const copy = fromPayload(toPayload(value));
+    const { idempotencyKey, ...limits } = options;
+    using call = new Call(this.#worker.clock, { ...limits, timeoutMs: timeoutMsOf(limits) });
+    for (;;) {
+      try {
+        return await this.#runs.at(checkId(id), { ...call.remaining(), idempotencyKey }).append(name, copy);
+      } catch (error) {
+        if (!hasCode(error, 'ERR_COMMAND_FAILED')) throw error;
+        const { code, details } = (error as CodedError).details as {
+          code?: unknown;
+          details?: { option?: unknown };
+        };
+        if (code === 'ERR_NOT_FOUND') throw this.#notFound(id);
+        if (code === 'ERR_CONFLICT') throw this.#conflict(id, conflicts.append);
+        if (code !== 'ERR_OPTION_INVALID' || details?.option !== 'method') throw error;
+      }
+      call.lateError = lacksAppend;
+      // The last pause ends with the deadline, so that no attempt is cut short and leaves its outcome unknown.
+      const isLast = call.deadlineMs - this.#worker.clock.nowMs() < 2 * askAgainMs;
+      await call.step(() => pause(this.#worker.clock, (isLast ? 3 : 1) * askAgainMs, call.signal));
+    }
+  }
+
+  async #withJobs<Result>(options: CallOptions, use: (jobs: Jobs) => Promise<Result>): Promise<Result> {
+    if (this.#jobs !== undefined) return await use(this.#jobs);
+    await using jobs = await Jobs.open(this.#cluster, { ...callOptionsOf(options), work: [] });
+    return await use(jobs);
+  }
+
   async *#misfitsAmong(runs: ReadonlyMap<string, RunState>, options: CallOptions): AsyncGenerator<Misfit> {
     const reviews = Array.from(runs, async ([id, state]) => {
-      const problem = await this.#worker.review(id, state, options.signal);
+      const problem = await this.#worker.check(id, state, options.signal);
       // The history of a run that has been removed meanwhile fits no code.
       if (problem === undefined || (await this.#runs.get(id, options))?.runId !== state.runId) return [];
       return [{ id, problem }];
@@ -224,6 +266,10 @@ export class RunClient {
     return `the run ${JSON.stringify(id)} of the workflow "${this.#name}"`;
   }
 
+  #conflict(id: string, what: string): CodedError {
+    return new CodedError('ERR_CONFLICT', `${this.#describe(id)} ${what}`, { id });
+  }
+
   #notFound(id: string): CodedError {
     return new CodedError('ERR_NOT_FOUND', `${this.#describe(id)} does not exist, or is no longer kept`, {
       id,
@@ -231,16 +277,10 @@ export class RunClient {
   }
 }
 
-/**
- * A member of 0.6.0 lacks the actor, so a group that was created beside two of them would have no quorum.
- * @throws CodedError ERR_UPGRADE_PENDING
- */
-async function untilMembersHaveWorkflows(cluster: ActorSource, limits: CallOptions): Promise<void> {
-  // A client with restricted rights need not have any to the services.
-  if (environmentOf(cluster).restriction?.().aborted === true) return;
-  const root = await ServiceGroup.open(cluster, servicesGroupName, limits);
-  // Any query of version 8 waits until that is in force.
-  await root.query(['unmarkedJobs', workflowTask, []], limits);
+function lacksAppend(): CodedError {
+  const line =
+    'append needs a later release of Quorate than the leader of this workflow runs. Update every member';
+  return new CodedError('ERR_UPGRADE_PENDING', line, {});
 }
 
 function checkId(id: string): string {

@@ -1,7 +1,7 @@
 /**
  * What a run stores and sends. All of it is format 1, together with the names of the actor's methods, timers, replies and
- * collections, the keys and prints of the entries, and the limits here. A later format adds a migration to the actor, which
- * makes older code wait with `ERR_UPGRADE_PENDING`.
+ * collections, the keys and prints of the entries, and the limits here. Workers and clients of 0.7.0 may stay
+ * for ever, so it gains only what they can ignore. The optional fields of `RunState` and `Report` are such additions.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { CodedError, encodableText } from '@quorate/core';
@@ -11,6 +11,9 @@ export const workflowFormat = 1;
 
 /** A run has so many steps in flight, and asks for so many sleeps and calls at a time. A halt drops the others. */
 export const inFlightMax = 100;
+
+/** The limit for the names of steps, notices and methods, which are part of the keys in a history. */
+export const labelBytesMax = 256;
 
 /** The rest of a value's MiB is for the entry or message around it. */
 const payloadBytesMax = valueBytesMax - 2 ** 16;
@@ -28,6 +31,8 @@ export interface Failure {
   readonly message: string;
   readonly code?: string | number;
   readonly details?: StoredValue;
+  /** What the failure of a job has besides. It is stored from version 9 of the services on. */
+  readonly thrown?: { readonly name: string; readonly stack?: string; readonly details?: string };
 }
 
 export type Outcome =
@@ -37,7 +42,8 @@ export type Outcome =
 /** `print` identifies the arguments with which the code has asked for something. */
 export type Event =
   | { readonly kind: 'started'; readonly value?: Payload }
-  | { readonly kind: 'notified'; readonly key: string; readonly value?: Payload }
+  /** The key of a round has its number too, so that a worker of 0.7.0 does not take it for the notice of that name. */
+  | { readonly kind: 'notified'; readonly key: string; readonly round?: number; readonly value?: Payload }
   /** `isQuiet` if no worker can have begun anything that the history lacks. */
   | { readonly kind: 'cancelled'; readonly isQuiet?: boolean }
   | {
@@ -61,7 +67,7 @@ export type Address = readonly [name: string, id: string];
 
 /** What a run has its actor do. */
 export type Request =
-  | { readonly kind: 'sleep'; readonly ms: number }
+  | { readonly kind: 'sleep'; readonly ms: number; readonly atMs?: number }
   | { readonly kind: 'call'; readonly to: Address; readonly method: string; readonly args: StoredValue }
   | { readonly kind: 'child'; readonly to: Address; readonly input?: Payload };
 
@@ -80,8 +86,9 @@ export interface RunState {
   runId: string;
   /** Of the input. */
   print: string;
-  /** These two are set by the first worker. */
+  /** It is set by the first worker. */
   name: string;
+  /** That of the starter's code, if it has told it. Otherwise it is 0 until the first worker sets it. */
   version: number;
   /** Of the history. */
   length: number;
@@ -106,19 +113,43 @@ export interface RunState {
   problem: string;
   /** `result` repeats a small value of the last entry, so that most callers need no second read. */
   end: (End & { readonly atMs: number; readonly result?: { readonly value?: Payload } }) | null;
+  /** The number of entries that the code has got in earlier turns. */
+  taken?: number;
+  /** Set if the version of the latest worker is too low for the run. */
+  isAhead?: true;
+  /** The undos of scopes that have failed so far, until `end` has them. */
+  undoErrors?: readonly Failure[];
+  /** The key of the undo at which the run is stuck, and that of the one which an operator has given up. */
+  stuckUndo?: string;
+  skippedUndo?: string;
+  /**
+   * Set once a job has failed because its workers kept being lost. With `steps`, no turn repeats the steps in flight. With
+   * `code`, even such a turn has lost its worker, so there is no further one.
+   */
+  deadly?: 'steps' | 'code';
 }
 
 export type TurnInput = readonly [id: string, runId: string, turn: number, trace: string];
 
 /** The result of a job. It is null if the run has ended, or has another job. `seen` is 0 if work is left. */
 export type Report =
-  | { readonly seen: number; readonly waitingFor: readonly string[] }
-  | { readonly problem: string }
+  | (Progress & {
+      readonly seen: number;
+      readonly waitingFor: readonly string[];
+      readonly needless?: readonly Alarm[];
+    })
+  | (Progress & { readonly problem: string; readonly stuckUndo?: string })
   | null;
+
+export type Progress = Readonly<Pick<RunState, 'taken' | 'undoErrors'>>;
+
+/** The end of a sleep. */
+export type Alarm = [atMs: number, key: string];
 
 export type Lease = readonly [runId: string, epoch: number];
 
 export const sleepAfter = (key: string): string => `sleep after ${key}`;
+export const roundKeyOf = (name: string, round: number): string => `${name} #${round}`;
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function toPayload(value: unknown): Payload {
@@ -141,13 +172,6 @@ export function failureOf(thrown: unknown): Failure {
   } catch {
     return failure;
   }
-}
-
-export function errorOf({ message, code, details }: Failure): Error {
-  return Object.assign(new Error(message), {
-    ...(code !== undefined && { code }),
-    ...(details !== undefined && { details: fromStored(details) }),
-  });
 }
 
 /** An outcome for a value that may be too large, or of a type that cannot be stored. */

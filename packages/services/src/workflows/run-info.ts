@@ -1,14 +1,8 @@
 /** A run and its history as callers and tools see them. */
 import type { CallOptions } from '@quorate/consensus';
+import { errorOf } from './failures.ts';
 import type { WorkflowEvent, WorkflowInfo } from './run-api.ts';
-import {
-  type Entry,
-  errorOf,
-  fromPayload,
-  type Payload,
-  type RunState,
-  requireKnownFormat,
-} from './run-format.ts';
+import { type Entry, fromPayload, type Payload, type RunState, requireKnownFormat } from './run-format.ts';
 import type { RunActors } from './run-reader.ts';
 
 /** A large result is read from the history. @returns undefined if the run has been removed meanwhile */
@@ -38,7 +32,7 @@ export function infoOf(id: string, state: RunState, result: Payload): WorkflowIn
     problem: problem || undefined,
     result: fromPayload(result),
     error: end?.error && errorOf(end.error),
-    undoErrors: end?.undoErrors?.map(errorOf),
+    undoErrors: (end ?? state).undoErrors?.map(errorOf),
   };
 }
 

@@ -3,9 +3,12 @@ import type { Clock } from '@quorate/core';
 import { RareWarnings } from '@quorate/core/internal';
 import { activeTrace, traceTurn } from '../tracing.ts';
 import type { Execution } from './execution.ts';
+import { plainFailureOf } from './failures.ts';
 import {
   type End,
+  type Failure,
   type Payload,
+  type Progress,
   type Report,
   type RunState,
   requireKnownFormat,
@@ -35,6 +38,15 @@ export interface Finished extends End {
   readonly result?: Payload;
 }
 
+export interface WorkerParts {
+  readonly name: string;
+  readonly code: WorkflowCode;
+  readonly clock: Clock;
+  warn(line: string): void;
+  /** Whether version 9 of the services is in force. It never rejects. */
+  keepsFullFailures(): Promise<boolean>;
+}
+
 type TurnEnd = Report | Finished;
 
 const isFinished = (end: TurnEnd): end is Finished => end !== null && 'runId' in end;
@@ -45,6 +57,7 @@ export class RunWorker implements TurnParts {
   readonly warnings: RareWarnings;
   readonly #name: string;
   readonly #code: WorkflowCode;
+  readonly #keepsFullFailures: () => Promise<boolean>;
   /** By id, the least recently used first. */
   readonly #cached = new Map<string, Cached>();
   readonly #turns = new Map<string, Promise<TurnEnd>>();
@@ -52,12 +65,17 @@ export class RunWorker implements TurnParts {
   #reviews = 0;
   #isClosing = false;
 
-  constructor(name: string, code: WorkflowCode, runs: RunActors, clock: Clock, warn: (line: string) => void) {
+  constructor({ name, code, clock, warn, keepsFullFailures }: WorkerParts, runs: RunActors) {
     this.runs = runs;
     this.clock = clock;
     this.warnings = new RareWarnings(clock, (line) => warn(`workflow "${name}": ${line}`));
     this.#name = name;
     this.#code = code;
+    this.#keepsFullFailures = keepsFullFailures;
+  }
+
+  async storable(failure: Failure): Promise<Failure> {
+    return (await this.#keepsFullFailures()) ? failure : plainFailureOf(failure);
   }
 
   isClosing(): boolean {
@@ -90,11 +108,17 @@ export class RunWorker implements TurnParts {
     );
   }
 
-  /** Replays a history without doing anything, and returns why this code could not continue it. */
-  async review(id: string, state: RunState, signal: AbortSignal | undefined): Promise<string | undefined> {
+  /** Why this code could not continue the run as the code before it would have. */
+  async check(id: string, state: RunState, signal: AbortSignal | undefined): Promise<string | undefined> {
+    const execution = await this.#replayed(id, state, signal);
+    return execution.problem ?? execution.surpriseFor(state);
+  }
+
+  /** Replays a history without doing anything. */
+  async #replayed(id: string, state: RunState, signal: AbortSignal | undefined): Promise<Execution> {
     const execution = newExecution(this.#code, id, state, this.clock);
     await replay(this.runs, execution, state.length, signal);
-    return execution.problem;
+    return execution;
   }
 
   async #runTurn(input: TurnInput, signal: AbortSignal): Promise<TurnEnd> {
@@ -117,21 +141,37 @@ export class RunWorker implements TurnParts {
     const turn = new Turn(this, execution, { ...begun, askedAtMs });
     if ((await turn.work(signal)) === 'fenced') return null;
 
-    const problem = turn.bug ?? execution.problem;
+    const { problem = execution.problem, stuckUndo } = turn.stuck ?? {};
     if (problem !== undefined) {
       this.warnings.warn('stuck', `the run ${JSON.stringify(id)} is stuck: ${problem}`);
-      return { problem: shortText(problem) };
+      return {
+        problem: shortText(problem),
+        ...(stuckUndo && { stuckUndo }),
+        ...progressOf(execution, state),
+      };
     }
     await this.#reviewIfDue(cached, state, signal);
-    if (execution.end !== undefined) {
-      const { result, ...end } = execution.end;
-      const keepMs = Number.isFinite(this.#code.keepMs) ? this.#code.keepMs : null;
-      const appended = await this.runs.at(id, patient).finish(turn.lease, end, result, keepMs);
-      return appended && { ...execution.end, runId: state.runId };
-    }
-    const report = { seen: execution.wishes.hasFresh ? 0 : execution.seen, waitingFor: execution.waitingFor };
+    if (execution.end !== undefined) return await this.#finish(id, turn, execution.end);
+    const needless = execution.takeNeedlessAlarms();
+    const report = {
+      seen: execution.wishes.hasFresh ? 0 : execution.seen,
+      waitingFor: execution.waitingFor,
+      ...(needless.length > 0 && { needless }),
+      ...progressOf(execution, state),
+    };
     if (!this.#isClosing) this.#cache(cached);
     return report;
+  }
+
+  async #finish(
+    id: string,
+    turn: Turn,
+    { result, ...ending }: Omit<Finished, 'runId'>,
+  ): Promise<Finished | null> {
+    const end = ending.error === undefined ? ending : { ...ending, error: await this.storable(ending.error) };
+    const keepMs = Number.isFinite(this.#code.keepMs) ? this.#code.keepMs : null;
+    const appended = await this.runs.at(id, patient).finish(turn.lease, end, result, keepMs);
+    return appended && { ...end, result, runId: turn.lease[0] };
   }
 
   /** Code that a replay would not repeat should show in the first test, and not after the first crash. */
@@ -140,7 +180,7 @@ export class RunWorker implements TurnParts {
     if (this.#isClosing || (end === undefined && seen < 2 * cached.reviewed)) return;
     cached.reviewed = seen;
     if (++this.#reviews > reviewsMax && this.#reviews % reviewsMax !== 0) return;
-    const found = await this.review(id, { ...state, length: seen }, signal);
+    const found = (await this.#replayed(id, { ...state, length: seen }, signal)).problem;
     if (found === undefined) return;
     const line = `the run ${JSON.stringify(id)} would be stuck after a restart: ${found}`;
     this.warnings.warn('review', `${line}. Take random values and the time from a step`);
@@ -173,4 +213,12 @@ export class RunWorker implements TurnParts {
     cached.execution.onStray = undefined;
     return cached;
   }
+}
+
+function progressOf(
+  { mismatch, seen, undoErrorsOfScopes: undoErrors }: Execution,
+  state: RunState,
+): Progress {
+  if (mismatch !== undefined) return {};
+  return { taken: seen, ...(undoErrors.length > (state.undoErrors?.length ?? 0) && { undoErrors }) };
 }

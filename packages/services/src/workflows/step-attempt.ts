@@ -3,46 +3,56 @@ import { type Clock, CodedError } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import { isNonRetryable } from '../jobs/task.ts';
 import { traceStep } from '../tracing.ts';
-import { describeBug, isBug } from './program.ts';
-import { failureOf, fromPayload, type Outcome, outcomeOfValue } from './run-format.ts';
+import { describeBug, fullFailureOf, isBug } from './failures.ts';
+import { type Failure, fromPayload, type Outcome, outcomeOfValue } from './run-format.ts';
 import type { StepAttempt } from './wishes.ts';
 
-/** A bug in an undo is not recorded, so that the run is stuck until the undo works. */
-export type Attempted = Outcome | { readonly bug: string };
+/** A final failure that has a `problem` is not recorded while the step is wanted, so that the run is stuck until it works. */
+export type Attempted = Outcome | { readonly ok: false; readonly error: Failure; readonly problem: string };
 
 /** It never rejects. */
 export async function attemptStep(
   key: string,
   work: StepAttempt,
   clock: Clock,
-  stopped: AbortSignal,
+  stopped: readonly AbortSignal[],
 ): Promise<Attempted> {
   const { step, attempt, isUndoing } = work;
   try {
     return outcomeOfValue(key, await traceStep(work.label, key, () => runInTime(key, work, clock, stopped)));
   } catch (thrown) {
+    const error = fullFailureOf(thrown);
     // `fetch` reports an outage as a TypeError with a cause.
     if (isUndoing && isBug(thrown) && thrown.cause === undefined)
-      return { bug: `${key} has thrown ${describeBug(thrown)}` };
-    const error = failureOf(thrown);
-    if (isNonRetryable(thrown) || (attempt > step.retries && !isUndoing)) return { ok: false, error };
-    return {
-      ok: false,
-      error,
-      retryMs: Math.min(step.delayMs * 2 ** Math.min(attempt - 1, 60), step.delayMsMax),
-    };
+      return { ok: false, error, problem: `${key} has thrown ${describeBug(thrown)}` };
+    if (isNonRetryable(thrown)) return { ok: false, error };
+    if (attempt > step.retries) return exhausted(work, error, `${key} keeps failing: ${error.message}`);
+    const { retryAfterMs } = Object(thrown) as { retryAfterMs?: unknown };
+    const askedMs = typeof retryAfterMs === 'number' && retryAfterMs > 0 ? Math.ceil(retryAfterMs) : 0;
+    const backoffMs = step.delayMs * 2 ** Math.min(attempt - 1, 60);
+    return { ok: false, error, retryMs: Math.min(Math.max(backoffMs, askedMs), step.delayMsMax) };
   }
+}
+
+/** For a step whose workers were lost as often as those of a job may be. It is not run again. */
+export function lostAttempt(key: string, work: StepAttempt): Attempted {
+  const message = `${key} was in flight each time that its worker was lost, so it is not repeated`;
+  return exhausted(work, { message, code: 'ERR_LEASE_EXPIRED' }, `${message} before a retry`);
+}
+
+function exhausted({ step, isUndoing }: StepAttempt, error: Failure, problem: string): Attempted {
+  return isUndoing || step.exhausted === 'stuck' ? { ok: false, error, problem } : { ok: false, error };
 }
 
 async function runInTime(
   key: string,
   work: StepAttempt,
   clock: Clock,
-  stopped: AbortSignal,
+  stopped: readonly AbortSignal[],
 ): Promise<unknown> {
   const { attemptTimeoutMs } = work.step;
   const ended = new AbortController();
-  const stopFollowing = whenAborted(stopped, () => ended.abort(stopped.reason));
+  const stopsFollowing = stopped.map((signal) => whenAborted(signal, () => ended.abort(signal.reason)));
   let timer: { cancel(): void } | undefined;
   try {
     return await new Promise((resolve, reject) => {
@@ -58,6 +68,6 @@ async function runInTime(
     });
   } finally {
     timer?.cancel();
-    stopFollowing();
+    for (const stop of stopsFollowing) stop();
   }
 }

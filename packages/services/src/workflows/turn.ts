@@ -1,12 +1,13 @@
 /** One job of a run: it catches up with the history, and carries out wishes until the run can only wait. */
 import { type Clock, CodedError } from '@quorate/core';
 import { type RareWarnings, whenAborted } from '@quorate/core/internal';
+import { failureText } from '../jobs/failure.ts';
 import { Wakeup } from '../jobs/wakeup.ts';
-import type { Appended } from './actor.ts';
 import type { Execution } from './execution.ts';
-import type { Entry, Event, Lease, RunState } from './run-format.ts';
+import type { Entry, Event, Failure, Lease, Outcome, RunState } from './run-format.ts';
 import { patient, type RunActors, replay } from './run-reader.ts';
-import { attemptStep } from './step-attempt.ts';
+import type { Appended } from './run-state.ts';
+import { type Attempted, attemptStep, lostAttempt } from './step-attempt.ts';
 import type { StepAttempt, Wish } from './wishes.ts';
 
 /** A quick turn does without a watch. */
@@ -20,6 +21,8 @@ export interface TurnParts {
   readonly warnings: RareWarnings;
   /** While this holds, no further wish is begun. */
   isClosing(): boolean;
+  /** As much of a failure as may be stored. */
+  storable(failure: Failure): Promise<Failure>;
 }
 
 export interface Begun {
@@ -31,12 +34,15 @@ export interface Begun {
 }
 
 export class Turn {
-  /** Of an undo step. */
-  bug: string | undefined;
+  /** Set if a step has failed, and the run may not continue without it. */
+  stuck: { readonly problem: string; readonly stuckUndo?: string } | undefined;
   readonly lease: Lease;
   readonly #parts: TurnParts;
   readonly #execution: Execution;
   readonly #isResumed: boolean;
+  readonly #state: Pick<RunState, 'deadly' | 'skippedUndo'>;
+  /** The interruptible steps in flight. */
+  readonly #interruptions = new Map<Wish, AbortController>();
   /** It aborts when the turn ends, with the reason if that is early. */
   readonly #ended = new AbortController();
   readonly #wakeup = new Wakeup();
@@ -47,12 +53,15 @@ export class Turn {
   #confirmedAtMs: number;
   #inFlight = 0;
   #hasRecordedStep = false;
+  #hasBegunAny = false;
 
   constructor(parts: TurnParts, execution: Execution, { askedAtMs, state, isResumed, entries }: Begun) {
     this.lease = [state.runId, state.epoch];
     this.#parts = parts;
     this.#execution = execution;
     this.#isResumed = isResumed;
+    this.#state = state;
+    execution.replaysUntil = state.taken ?? 0;
     this.#known = new Map(entries);
     this.#length = state.length;
     this.#confirmedAtMs = askedAtMs;
@@ -79,6 +88,8 @@ export class Turn {
         ageMsMax = confirmedForMs;
         if (this.#mayBegin) for (const wish of execution.wishes.takeFresh()) this.#begin(wish);
         if (this.#inFlight === 0) return 'idle';
+        for (const [{ scope }, interruption] of this.#interruptions)
+          if (scope.phase === 'halting') interruption.abort(stepIsUnwanted);
         await this.#wakeup.changed();
       }
     } catch (error) {
@@ -95,7 +106,9 @@ export class Turn {
     const { problem, end } = this.#execution;
     // A job keeps its losses, and one with many is held back. The next job of the run begins without any.
     const yields = this.#isResumed && this.#hasRecordedStep && this.#inFlight === 0;
-    return !this.#parts.isClosing() && !yields && (this.bug ?? problem ?? end) === undefined;
+    // After a deadly job, a turn only gives up the steps that were in flight.
+    const isDone = this.#state.deadly !== undefined && this.#hasBegunAny;
+    return !this.#parts.isClosing() && !yields && !isDone && (this.stuck ?? problem ?? end) === undefined;
   }
 
   async #confirm(): Promise<void> {
@@ -125,6 +138,7 @@ export class Turn {
 
   #begin(wish: Wish): void {
     this.#inFlight++;
+    this.#hasBegunAny = true;
     const { key, print, work } = wish;
     const request = work.kind === 'step' ? null : work;
     const done =
@@ -137,30 +151,55 @@ export class Turn {
     }, this.#fail);
   }
 
-  async #runStep({ key, print }: Wish, work: StepAttempt): Promise<void> {
-    const { clock, warnings } = this.#parts;
-    const { signal } = this.#ended;
+  async #runStep(wish: Wish, work: StepAttempt): Promise<void> {
+    const { key, print, scope } = wish;
+    const { clock } = this.#parts;
     const beganAtMs = clock.nowMs();
-    const outcome = await attemptStep(key, work, clock, signal);
-    signal.throwIfAborted();
-    if ('bug' in outcome) {
-      this.bug = outcome.bug;
+    const attempted =
+      this.#state.deadly === undefined ? await this.#attempt(wish, work) : lostAttempt(key, work);
+    const tookMs = Math.round(clock.nowMs() - beganAtMs);
+    this.#ended.signal.throwIfAborted();
+    if ('problem' in attempted && scope.phase !== 'halting' && key !== this.#state.skippedUndo) {
+      const { problem } = attempted;
+      this.stuck = work.isUndoing
+        ? { problem: `${problem}. A retry with force skips this undo`, stuckUndo: key }
+        : { problem };
       return;
     }
-    if (!outcome.ok) {
-      const verdict = outcome.retryMs === undefined ? 'has failed' : 'has thrown, and is retried';
-      const run = `the run ${JSON.stringify(this.#execution.id)}`;
-      warnings.warn(work.label, `${key} of ${run} ${verdict}: ${outcome.error.message}`);
-    }
-    const event = {
-      kind: 'settled',
-      key,
-      print,
-      tookMs: Math.round(clock.nowMs() - beganAtMs),
-      ...outcome,
-    } as const;
+    const outcome = attempted.ok ? attempted : await this.#reportedFailure(key, work, attempted);
+    const event = { kind: 'settled', key, print, tookMs, ...outcome } as const;
     await this.#store(event, this.#run().record(this.lease, event));
     this.#hasRecordedStep = true;
+  }
+
+  async #attempt(wish: Wish, work: StepAttempt): Promise<Attempted> {
+    const { clock } = this.#parts;
+    if (!work.step.interruptible) return await attemptStep(wish.key, work, clock, [this.#ended.signal]);
+    const interruption = new AbortController();
+    if (wish.scope.phase === 'halting') interruption.abort(stepIsUnwanted);
+    this.#interruptions.set(wish, interruption);
+    const attempted = await attemptStep(wish.key, work, clock, [this.#ended.signal, interruption.signal]);
+    this.#interruptions.delete(wish);
+    return attempted;
+  }
+
+  /** Warns of a failed attempt, and returns what the history keeps of it. Only a final failure keeps its stack. */
+  async #reportedFailure(
+    key: string,
+    { label }: StepAttempt,
+    { error, retryMs }: { readonly error: Failure; readonly retryMs?: number },
+  ): Promise<Outcome> {
+    const { message, thrown } = error;
+    const verdict = retryMs === undefined ? 'has failed' : 'has thrown, and is retried';
+    const text = failureText({ name: 'Error', message, code: null, stack: null, ...thrown });
+    if (message !== stepIsUnwanted.message)
+      this.#parts.warnings.warn(
+        label,
+        `${key} of the run ${JSON.stringify(this.#execution.id)} ${verdict}: ${text}`,
+      );
+    if (retryMs === undefined) return { ok: false, error: await this.#parts.storable(error) };
+    const { stack: _, ...withoutStack } = thrown ?? { name: 'Error' };
+    return { ok: false, error: await this.#parts.storable({ ...error, thrown: withoutStack }), retryMs };
   }
 
   #run(): ReturnType<RunActors['at']> {
@@ -172,8 +211,9 @@ export class Turn {
     const appended = await appending;
     if (appended === null) throw turnIsOver;
     this.#confirmedAtMs = askedAtMs;
-    const [position, atMs] = appended;
-    if (position >= this.#execution.seen) this.#known.set(position, { ...event, atMs });
+    const [position, atMs, dueAtMs] = appended;
+    if (position >= this.#execution.seen)
+      this.#known.set(position, { ...event, atMs, ...(dueAtMs !== undefined && { dueAtMs }) });
     this.#length = Math.max(this.#length, position + 1);
   }
 
@@ -191,5 +231,6 @@ export class Turn {
   };
 }
 
+const stepIsUnwanted = new CodedError('ERR_ABORTED', 'the scope or the run of the step has stopped', {});
 /** One error serves all turns, because creating it would cost each of them a stack. */
 const turnIsOver = new CodedError('ERR_ABORTED', 'the worker no longer has the run', {});

@@ -13,20 +13,33 @@ export interface StepAttempt {
   readonly attempt: number;
   readonly idempotencyKey: string;
   readonly isUndoing: boolean;
-  /** Its beginning is recorded first, so that no later code can overlook that it has to be undone. */
+  /** Its beginning is recorded first, so that no later code can overlook that it has to be undone, or that an undo has begun. */
   readonly isAnnounced: boolean;
 }
 
+/**
+ * After `running` comes `draining` if a scope's function has returned, and `halting` if it has been stopped. Only the
+ * outermost scope goes on to `undoing`, in which whatever it calls is part of an undo.
+ */
+export type Phase = 'running' | 'draining' | 'halting' | 'undoing';
+
 export interface Wish {
+  /** The `Scope` that has asked. */
+  readonly scope: { readonly phase: Phase; readonly wishes: Set<Wish> };
   readonly key: string;
   readonly print: string;
   readonly work: StepAttempt | Request;
   /** Whether the actor has the request, or the beginning of the step. */
   isAsked: boolean;
+  /** Set for the sleep before a retry. */
+  readonly isPause?: boolean;
   onAsked?(): void;
   /** It gets no outcome if the wish is dropped. */
   resolve(outcome: Outcome | undefined): void;
 }
+
+/** What the code gets for a wish that is dropped. */
+export const never = (): Promise<never> => new Promise(() => undefined);
 
 interface Lane {
   readonly admitted: Set<Wish>;
@@ -34,7 +47,7 @@ interface Lane {
 }
 
 export class Wishes {
-  /** Their keys. The actor does not know of a halt, and still records their ends. */
+  /** Their keys. The actor may not know that they were dropped, and then still records their ends. */
   readonly droppedSleeps = new Set<string>();
   readonly #open = new Map<string, Wish>();
   readonly #steps: Lane = { admitted: new Set(), queued: new Set() };
@@ -61,6 +74,7 @@ export class Wishes {
 
   add(wish: Wish): void {
     this.#open.set(wish.key, wish);
+    wish.scope.wishes.add(wish);
     if (wish.isAsked) return;
     this.#laneOf(wish).queued.add(wish);
     this.#admit(this.#laneOf(wish));
@@ -82,19 +96,22 @@ export class Wishes {
 
   settle(wish: Wish, outcome: Outcome | undefined): void {
     this.#open.delete(wish.key);
+    wish.scope.wishes.delete(wish);
     this.#leaveLane(wish);
     wish.resolve(outcome);
   }
 
-  /** Drops the sleeps, and all that no worker can have begun. @param isQuiet if no worker has begun any open wish */
-  halt(isQuiet: boolean): void {
-    for (const { key, work } of this.#open.values()) if (work.kind === 'sleep') this.droppedSleeps.add(key);
-    for (const { admitted, queued } of [this.#steps, this.#requests]) {
-      const dropped = isQuiet ? [...admitted, ...queued] : [...queued];
-      queued.clear();
-      for (const wish of dropped) this.settle(wish, undefined);
+  /** Drops the sleeps among these wishes, and all that no worker can have begun. @param isQuiet if none has begun any */
+  halt(wishes: readonly Wish[], isQuiet: boolean): void {
+    const dropped = wishes.filter((wish) => {
+      const { admitted, queued } = this.#laneOf(wish);
+      // They all leave the queue first, so that none is admitted in the place of another.
+      return queued.delete(wish) || wish.work.kind === 'sleep' || (isQuiet && admitted.has(wish));
+    });
+    for (const wish of dropped) {
+      if (wish.work.kind === 'sleep') this.droppedSleeps.add(wish.key);
+      this.settle(wish, undefined);
     }
-    for (const wish of this.#open.values()) if (wish.work.kind === 'sleep') this.settle(wish, undefined);
   }
 
   #laneOf({ work }: Wish): Lane {

@@ -2,7 +2,7 @@
 import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
-import { checkFunction, checkName, checkWhole, invalid } from '../format/limits.ts';
+import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../format/limits.ts';
 import { durationMsMax, termsOf } from '../jobs/queue/queue-options.ts';
 import {
   type Flow,
@@ -12,9 +12,7 @@ import {
   type StepFunction,
   type StepOptions,
 } from './definition.ts';
-
-/** The limit for the names of steps, notices and methods, which are part of the keys in a history. */
-export const labelBytesMax = 256;
+import { labelBytesMax } from './run-format.ts';
 
 export interface Step {
   readonly run: StepFunction;
@@ -23,10 +21,14 @@ export interface Step {
   readonly delayMs: number;
   readonly delayMsMax: number;
   readonly attemptTimeoutMs: number | undefined;
+  readonly interruptible: boolean;
+  readonly exhausted: 'fail' | 'stuck';
 }
 
 export interface WorkflowCode {
   readonly version: number;
+  /** Whether it has neither `version` nor `steps`. A client that only starts runs may pass such a definition for the real one. */
+  readonly mayBeStandIn: boolean;
   readonly keepMs: number;
   readonly steps: ReadonlyMap<string, Step>;
   readonly run: (flow: Flow, input: unknown) => unknown;
@@ -61,6 +63,7 @@ function checkedCodeOf(options: GivenOptions): WorkflowCode {
   if (!isPlainObject(steps)) throw invalid('steps', steps, 'a plain object that has the steps by name');
   return {
     version,
+    mayBeStandIn: options.version === undefined && options.steps === undefined,
     keepMs,
     steps: new Map(Object.entries(steps).map(([name, step]) => [name, stepOf(name, step)])),
     run,
@@ -72,19 +75,30 @@ function stepOf(name: string, given: unknown): Step {
   checkName('steps', name, 1, labelBytesMax);
   if (name === 'then') throw invalid('steps', name, 'any other name, because `await` would call this step');
   const options = (typeof given === 'function' ? { run: given } : given) as StepOptions;
-  const names = ['run', 'undo', 'retries', 'backoff', 'attemptTimeoutMs'];
+  const names = ['run', 'undo', 'retries', 'backoff', 'attemptTimeoutMs', 'interruptible', 'exhausted'];
   if (typeof options !== 'object' || options === null)
     throw invalid(what, given, `a function, or an object with ${names.join(', ')}`);
   const unknown = Object.keys(options).find((key) => !names.includes(key));
   if (unknown !== undefined) throw optionUnknown(`${what}.${unknown}`, names.join(', '));
-  const { run, undo, retries = 20, backoff = {}, attemptTimeoutMs } = options;
+  const {
+    run,
+    undo,
+    retries = 20,
+    backoff = {},
+    attemptTimeoutMs,
+    interruptible = false,
+    exhausted = 'fail',
+  } = options;
   checkFunction(`${what}.run`, run);
   if (undo !== undefined) checkFunction(`${what}.undo`, undo);
+  checkFlag(`${what}.interruptible`, interruptible);
+  if (exhausted !== 'fail' && exhausted !== 'stuck')
+    throw invalid(`${what}.exhausted`, exhausted, "'fail' or 'stuck'");
   // The three options mean what they do for jobs, which have the same limits.
   checkAt(what, () =>
     termsOf('', { retries, backoff, ...(attemptTimeoutMs !== undefined && { attemptTimeoutMs }) }),
   );
   const delayMs = backoff.delayMs ?? Math.min(1_000, backoff.delayMsMax ?? 1_000);
   const delayMsMax = backoff.delayMsMax ?? Math.max(600_000, delayMs);
-  return { run, undo, retries, delayMs, delayMsMax, attemptTimeoutMs };
+  return { run, undo, retries, delayMs, delayMsMax, attemptTimeoutMs, interruptible, exhausted };
 }

@@ -5,8 +5,16 @@ import type { ActorSource, CallOptions, StateMachineDefinition } from '@quorate/
 import { environmentOf, timeoutMsOf } from '@quorate/consensus/internal';
 import { invalid } from '../format/limits.ts';
 import { workerDrains } from '../jobs/draining.ts';
+import type { Subscription } from '../watch/subscription.ts';
 import type { WorkflowDefinition } from './definition.ts';
-import type { WorkflowEvent, WorkflowInfo, WorkflowRun, WorkflowsOptions } from './run-api.ts';
+import type {
+  WorkflowEvent,
+  WorkflowInfo,
+  WorkflowRun,
+  WorkflowRunOptions,
+  WorkflowScheduleOptions,
+  WorkflowsOptions,
+} from './run-api.ts';
 import type { RunClient } from './run-client.ts';
 
 /** The module that the nodes load for a workflow. Give it to `stateMachines`, under the name of each workflow. */
@@ -40,6 +48,7 @@ export class Workflows<Input = unknown, Result = unknown> implements AsyncDispos
    *
    * @param name A key of `stateMachines` whose module is {@link workflowActorUrl}.
    * @throws `ERR_OPTION_INVALID`, also for an invalid option of `defineWorkflow`.
+   * @throws `ERR_NOT_ALLOWED` if a client with restricted rights does not pass `work: false`.
    * @throws `ERR_UPGRADE_PENDING` while a member runs a release without workflows.
    */
   static async open<Input, Result>(
@@ -63,7 +72,7 @@ export class Workflows<Input = unknown, Result = unknown> implements AsyncDispos
   }
 
   /** The run with this id, which need not exist. The options apply to each of its calls. */
-  at(id: string, options: CallOptions = {}): WorkflowRun<Input, Result> {
+  at(id: string, options: WorkflowRunOptions = {}): WorkflowRun<Input, Result> {
     return this.#client.at(id, options) as WorkflowRun<Input, Result>;
   }
 
@@ -72,17 +81,44 @@ export class Workflows<Input = unknown, Result = unknown> implements AsyncDispos
     return this.#client.get(id, options) as Promise<WorkflowInfo<Result> | undefined>;
   }
 
+  /** Yields what {@link get} returns, at once and after each change. A slow reader skips states, but gets the latest one. */
+  watch(id: string, options: CallOptions = {}): Subscription<WorkflowInfo<Result> | undefined> {
+    return this.#client.watch(id, { ...options }) as Subscription<WorkflowInfo<Result> | undefined>;
+  }
+
   /** The runs whose ids begin with the prefix, in the order of their ids. */
   list(prefix = '', options: CallOptions = {}): AsyncIterable<WorkflowInfo<Result>> {
     return this.#client.list(prefix, { ...options }) as AsyncIterable<WorkflowInfo<Result>>;
   }
 
+  /**
+   * What has happened in a run, and then what happens, until the run has ended.
+   * @throws `ERR_NOT_FOUND` if the run does not exist, or is removed.
+   */
+  history(id: string, options: CallOptions & { readonly follow: true }): Subscription<WorkflowEvent>;
   /** What has happened in a run, the oldest first. It is empty if the run does not exist. */
+  history(
+    id: string,
+    options?: CallOptions & { readonly follow?: boolean | undefined },
+  ): AsyncIterable<WorkflowEvent>;
   history(id: string, options: CallOptions = {}): AsyncIterable<WorkflowEvent> {
     return this.#client.history(id, { ...options });
   }
 
-  /** Yields each unfinished run that this code could not continue, as of now. It runs no step, and changes nothing. */
+  /**
+   * Creates or replaces a schedule, each of whose ticks starts a run with the id `NAME@MILLISECONDS`. Runs may overlap. A
+   * call with the same arguments changes nothing, so every process can make it at its start.
+   */
+  schedule(name: string, input: Input, options: WorkflowScheduleOptions): Promise<void> {
+    return this.#client.schedule(name, input, { ...options });
+  }
+
+  /** Removes a schedule, and resolves with whether it existed. The runs that it has started stay. */
+  unschedule(name: string, options: CallOptions = {}): Promise<boolean> {
+    return this.#client.unschedule(name, { ...options });
+  }
+
+  /** Yields each unfinished run that this code could not continue, would end unasked, or could no longer undo. It runs no step, and changes nothing. */
   check(prefix = '', options: CallOptions = {}): AsyncIterable<{ id: string; problem: string }> {
     return this.#client.check(prefix, { ...options });
   }

@@ -246,6 +246,7 @@ const serviceQueries: readonly Query[] = [
   ['count', '', null, false],
   ['listShare', '', null, 2],
   ['size'],
+  ['version'],
   ['layout'],
   ['transaction', [1, 7]],
   ['turn', [1, 1], true],

@@ -141,24 +141,22 @@ test('a loop over one notice is stuck instead of blocking its worker, and many w
     { nodes: 1 },
   ));
 
-test('a start or a notice that arrives as a message is refused, because it would lose its value', () =>
+test('a run starts another one and notifies it, and a value in the place of the print is refused', () =>
   simulateShop(
     async ({ open }) => {
       const order = defineWorkflow({
-        run: ({ id, call }) =>
-          Promise.all(
-            [call('order', 'other')['start']?.('tea'), call('order', id)['notify']?.('paid', printOf(5))].map(
-              (sent) => sent?.catch(({ message }: Error) => message),
-            ),
-          ),
+        async run({ id, call, waitFor }, input: string) {
+          if (id === 'other') return [input, await waitFor('paid')];
+          const other = call('order', 'other');
+          await other['start']?.('tea');
+          await other['notify']?.('paid', printOf(5));
+          return other['notify']?.('late', 1, 2).catch(({ message }: Error) => message);
+        },
       });
       const orders = await open(order);
-      await orders.at('a').start();
-      const refusal = expect.stringContaining('in a job or a step');
-      expect([await orders.at('a').result(), await orders.get('other')]).toEqual([
-        [refusal, refusal],
-        undefined,
-      ]);
+      await orders.at('a').start('');
+      expect(await orders.at('a').result()).toContain('at most two arguments');
+      expect(await orders.at('other').result()).toEqual(['tea', printOf(5)]);
     },
     { nodes: 1 },
   ));

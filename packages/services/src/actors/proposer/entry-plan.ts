@@ -193,6 +193,7 @@ export class EntryPlan {
       bans.inForceAt(this.facts.nowMs),
       this.draft.hasCollections,
       this.#resting,
+      this.facts.tag,
     ];
   }
 

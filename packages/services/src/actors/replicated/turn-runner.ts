@@ -32,6 +32,8 @@ export interface TurnHost {
   readonly isTimeAgreed: boolean;
   /** Whether every replica can decode a state that holds a dictionary. */
   readonly keepsDictionaries: boolean;
+  /** See `nonceKey`. A host that runs on every replica has none. */
+  readonly nonce?: string;
   actorAt(id: string): Actor | undefined;
   /** Calls `turn.run`. */
   invoke(turn: Turn, handler: Handler, args: readonly unknown[], kind: HandlerKind, name: string): Outcome;
@@ -145,7 +147,7 @@ export class TurnRunner {
   }
 
   #turnOf(id: string, actor: Actor): Turn {
-    return new Turn(this.#handlers, id, actor, this.#host.wall.nowMs, this.#host.keepsDictionaries);
+    return new Turn(this.#handlers, id, actor, this.#host.wall.nowMs, this.#host);
   }
 }
 

@@ -51,6 +51,8 @@ export type TurnRequest = readonly [
   hasCollections: boolean,
   /** By actor, the names of the timers that do not run before the time of their retry. See `LimitedTimers`. */
   resting: Map<string, Set<string>> | undefined,
+  /** That of the entry, which no other entry of any group has. */
+  tag: number,
 ];
 
 /** An actor in the thread, as its turns so far have left it. */

@@ -69,6 +69,7 @@ export class TaskRunner implements TurnHost {
   #steps: unknown[] = [];
   #failedLanes: Set<string> | undefined;
   #resting: TurnRequest[11];
+  readonly #tag: number;
   #stateBytes = 0;
   #outputBytes = 0;
   #changedRows = 0;
@@ -95,6 +96,7 @@ export class TaskRunner implements TurnHost {
     this.#defaults = defaults;
     this.#bans = bans;
     this.#resting = request[11];
+    this.#tag = request[12];
     this.#code = code;
     this.#collectionParts = {
       declared: code.handlers.collections,
@@ -107,6 +109,10 @@ export class TaskRunner implements TurnHost {
     this.#actors = readActors(actors);
     this.#tasks = decodeCopy(tasks, taskLimits) as unknown[];
     this.count = this.#tasks.length / taskFields;
+  }
+
+  get nonce(): string {
+    return `${this.#tag} ${this.#task}`;
   }
 
   /** If so, no further task may run. */

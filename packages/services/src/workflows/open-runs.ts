@@ -1,0 +1,103 @@
+/** Opens the actors of a workflow, and the worker that takes its jobs. */
+import type { ActorSource, CallOptions } from '@quorate/consensus';
+import { environmentOf } from '@quorate/consensus/internal';
+import { CodedError } from '@quorate/core';
+import { DurableActors } from '../actors/durable-actors.ts';
+import { Call } from '../client/call.ts';
+import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
+import { checkFlag, invalid } from '../format/limits.ts';
+import { workflowQueueOf, workflowTask } from '../format/queue-messages.ts';
+import { Jobs, queueClientOf } from '../jobs/jobs.ts';
+import { defineTask } from '../jobs/task.ts';
+import runActor from './actor.ts';
+import type { WorkflowsOptions } from './run-api.ts';
+import type { TurnInput } from './run-format.ts';
+import { patient, type RunActors } from './run-reader.ts';
+import { RunStarter } from './run-starter.ts';
+import { RunWorker } from './run-worker.ts';
+import { runIdOfTick, scheduleQueueOf, type Tick } from './schedules.ts';
+import type { WorkflowCode } from './workflow-code.ts';
+
+export interface Opened {
+  /** With `work: false`, it only replays. */
+  readonly worker: RunWorker;
+  readonly starter: RunStarter;
+  readonly jobs?: Jobs;
+}
+
+export async function openRuns(
+  cluster: ActorSource,
+  name: string,
+  code: WorkflowCode,
+  { work = true, concurrency = 100, ttlMs, ...limits }: WorkflowsOptions,
+): Promise<Opened> {
+  checkFlag('work', work);
+  const { warn, nonce, moduleOf, restriction } = environmentOf(cluster);
+  const module = moduleOf?.(name);
+  if (module?.startsWith('file:') && !module.endsWith('/workflows/actor.js'))
+    throw invalid('name', name, 'a key of stateMachines whose module is workflowActorUrl');
+  // A client with restricted rights need not have any to the services.
+  const isRestricted = restriction?.().aborted === true;
+  if (isRestricted && work) {
+    const line = `a client with restricted rights cannot work on the runs of "${name}". Open the workflow with work: false`;
+    throw new CodedError('ERR_NOT_ALLOWED', line, { name });
+  }
+  const services = isRestricted ? undefined : await servicesWithWorkflows(cluster, limits);
+  const keepsFullFailures = async (): Promise<boolean> =>
+    services !== undefined && (await hasVersion9(services));
+  const partsOn = (runs: RunActors): Opened => ({
+    worker: new RunWorker({ name, code, clock: cluster.clock, warn, keepsFullFailures }, runs),
+    starter: new RunStarter(runs, nonce()),
+  });
+  // Opening the actors first leaves no worker behind if their module is missing.
+  const plain = await DurableActors.open(cluster, name, runActor, limits);
+  if (!work) return partsOn(plain);
+  await plain.close();
+
+  let provide: (parts: Promise<Opened>) => void = () => undefined;
+  const opened = new Promise<Opened>((resolve) => {
+    provide = resolve;
+  });
+  const task = defineTask(async (input: TurnInput | Tick, { signal, jobId = '' }) => {
+    const { worker, starter } = await opened;
+    if (!('version' in input)) return await worker.run(input, signal);
+    await starter.start(runIdOfTick(name, jobId), input.input, input.version, { ...patient, signal });
+    return null;
+  });
+  const queue = workflowQueueOf(name);
+  const settings = {
+    work: [queue, scheduleQueueOf(name)],
+    threads: false,
+    concurrency,
+    modules: { [workflowTask]: task },
+  };
+  const jobs = await Jobs.open(cluster, { ...limits, ...settings, ...(ttlMs !== undefined && { ttlMs }) });
+  provide(
+    queueClientOf(jobs)
+      .reserve(queue, limits)
+      .then(() => DurableActors.open(cluster, name, runActor, { ...limits, jobs }))
+      .then(partsOn),
+  );
+  const parts = await opened.catch(async (error: unknown) => {
+    await jobs.close().catch(() => undefined);
+    throw error;
+  });
+  return { ...parts, jobs };
+}
+
+/**
+ * A member of 0.6.0 lacks the actor, so a group that was created beside two of them would have no quorum.
+ * @throws CodedError ERR_UPGRADE_PENDING
+ */
+async function servicesWithWorkflows(cluster: ActorSource, limits: CallOptions): Promise<ServiceGroup> {
+  const services = await ServiceGroup.open(cluster, servicesGroupName, limits);
+  // Any query of version 8 waits until that is in force.
+  await services.query(['unmarkedJobs', workflowTask, []], limits);
+  return services;
+}
+
+/** False also if the leader does not say so in time. */
+async function hasVersion9(services: ServiceGroup): Promise<boolean> {
+  using call = new Call(services.clock, { timeoutMs: 5_000 }, services);
+  return await Promise.resolve(services.supports(['version'], call)).catch(() => false);
+}
