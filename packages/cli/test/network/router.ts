@@ -4,6 +4,7 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
@@ -91,12 +92,37 @@ export class Router {
 
   /** Slows the line to a machine. The sender uses Reno, which fills the queue, whatever the system's default is. */
   limit([from, to]: Direction, mbits: number, queueMs: number): void {
-    const gateway = this.#hosts.get(from)?.replace(/2$/, '1');
-    ip(['link set eth0 gso_max_segs 1', `route change default via ${gateway} congctl reno`], ['-n', from]);
-    execFileSync(
-      'tc',
-      `qdisc add dev to-${to} root tbf rate ${mbits}mbit burst 16k latency ${queueMs}ms`.split(' '),
+    this.#useReno(from);
+    execFileSync('tc', tokenBucket(`to-${to}`, mbits, queueMs));
+  }
+
+  /**
+   * Slows all that a machine sends, with one queue for its connections. The packets take a detour within the router for
+   * that, because TCP keeps a queue on its own machine short.
+   */
+  limitUplink(name: string, mbits: number, queueMs: number): void {
+    this.#useReno(name);
+    const table = 1_000 + [...this.#hosts.keys()].indexOf(name);
+    const [nextHop, hardwareAddress] = ['192.0.2.1', '02:00:00:00:00:01'];
+    ip([
+      `link add up-${name} type veth peer name in-${name} address ${hardwareAddress}`,
+      `link set up-${name} up`,
+      `link set in-${name} up`,
+      `neigh add ${nextHop} lladdr ${hardwareAddress} dev up-${name}`,
+      `route add default via ${nextHop} dev up-${name} onlink table ${table}`,
+    ]);
+    for (const device of ['all', `in-${name}`])
+      writeFileSync(`/proc/sys/net/ipv4/conf/${device}/rp_filter`, '0');
+    execFileSync('tc', tokenBucket(`up-${name}`, mbits, queueMs));
+    ip([`rule add iif to-${name} lookup ${table}`]);
+  }
+
+  /** What has been sent to a machine so far, including the headers of its packets. */
+  bytesTo(name: string): number {
+    const [link] = JSON.parse(
+      execFileSync('ip', ['-j', '-s', 'link', 'show', `to-${name}`], { encoding: 'utf8' }),
     );
+    return link.stats64.tx.bytes;
   }
 
   /** @returns the function that heals this cut */
@@ -107,6 +133,15 @@ export class Router {
     ip(rules.map((rule) => `rule add ${rule}`));
     return () => ip(rules.map((rule) => `rule del ${rule}`));
   }
+
+  #useReno(name: string): void {
+    const gateway = this.#hosts.get(name)?.replace(/2$/, '1');
+    ip(['link set eth0 gso_max_segs 1', `route change default via ${gateway} congctl reno`], ['-n', name]);
+  }
+}
+
+function tokenBucket(device: string, mbits: number, queueMs: number): string[] {
+  return `qdisc add dev ${device} root tbf rate ${mbits}mbit burst 16k latency ${queueMs}ms`.split(' ');
 }
 
 function ip(commands: readonly string[], flags: readonly string[] = []): void {

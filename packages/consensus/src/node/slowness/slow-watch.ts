@@ -16,7 +16,7 @@ import {
 import { Succession, type SuccessionParts } from './succession.ts';
 
 /** What a replica does to bring another one up to date, or to get there itself. See `Replica`. */
-interface CatchUp {
+interface CatchUpTraffic {
   readonly exchange: { readonly isSending: boolean; readonly chunkAtMs: number };
   readonly run: { readonly backlogSentAtMs: number };
 }
@@ -27,8 +27,7 @@ export interface SlowWatchParts extends Omit<SuccessionParts, 'quorumRoundTripMs
   readonly members: () => readonly NodeId[];
   /** False for a member of 0.6.0 or earlier, which would reject the whole message. */
   readonly readsProbes: (peer: NodeId) => boolean;
-  /** @internal */
-  readonly catchUpOf: (group: number) => CatchUp | undefined;
+  readonly catchUpOf?: (group: number) => CatchUpTraffic | undefined;
 }
 
 /** A report counts for so many of the longest election timeouts. */
@@ -166,17 +165,17 @@ export class SlowWatch {
   }
 
   /** Any group counts, because all groups of a node share its line. */
-  #carries(dataAtMs: (catchUp: CatchUp) => number): boolean {
+  #carries(dataAtMs: (catchUp: CatchUpTraffic) => number): boolean {
     const { groups, catchUpOf } = this.#parts;
     return [...groups()].some((group) => {
-      const catchUp = catchUpOf(group);
+      const catchUp = catchUpOf?.(group);
       return catchUp !== undefined && this.#isRecent(dataAtMs(catchUp));
     });
   }
 
   /** After the last chunk, the receiver still needs the entries that follow the snapshot. */
   #sendsSnapshot(group: number): boolean {
-    const exchange = this.#parts.catchUpOf(group)?.exchange;
+    const exchange = this.#parts.catchUpOf?.(group)?.exchange;
     return exchange !== undefined && (exchange.isSending || this.#isRecent(exchange.chunkAtMs));
   }
 
@@ -186,11 +185,11 @@ export class SlowWatch {
   }
 }
 
-function chunkAtMs({ exchange }: CatchUp): number {
+function chunkAtMs({ exchange }: CatchUpTraffic): number {
   return exchange.chunkAtMs;
 }
 
-function anyDataAtMs({ exchange, run }: CatchUp): number {
+function anyDataAtMs({ exchange, run }: CatchUpTraffic): number {
   return Math.max(exchange.chunkAtMs, run.backlogSentAtMs);
 }
 

@@ -108,7 +108,7 @@ export interface MultiPaxosState {
   /** The time of the step in progress, or of the last one. */
   nowMs: number;
   /** @internal See `ProtocolStatus`. */
-  backlogSentAtMs: number | undefined;
+  backlogSentAtMs?: number | undefined;
 
   // The acceptor.
 

@@ -90,7 +90,7 @@ export interface RaftState {
   readonly electionBackOff: ElectionBackOff;
   nowMs: number;
   /** @internal See `ProtocolStatus`. */
-  backlogSentAtMs: number | undefined;
+  backlogSentAtMs?: number | undefined;
   /** This server is the designated leader of an epoch that has just begun: it leads from its first step on. */
   isDesignated: boolean;
   /** What the last `role` effect said. */
