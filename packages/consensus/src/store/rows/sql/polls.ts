@@ -7,7 +7,6 @@
  * Work that was shed (see `ShedPoll`) has the mark of its handler in place of a claimer. The hint of a claim either lists
  * the marks that it `skips`, or has the `mark` of which it takes at `most` so many rows.
  */
-import { rowClaimsPerPoll } from '../../format/actor-rows.ts';
 import { claimMs, delayMs, giveHint, hint, isLate, laneWaitMsMax, s } from './dialect.ts';
 import { lanesWhere } from './mail.ts';
 import { isLivePlace } from './turns.ts';
@@ -16,7 +15,7 @@ import { isLivePlace } from './turns.ts';
 const yieldMs = 7_000;
 /** A cursor stays this far behind the time, for claims that were yielded, slower clocks, and commits in flight. */
 const marginMs = 10_000;
-const [keysMax, keyBytesMax] = [1_024, 16 * 2 ** 20];
+const [wakesMax, keysMax, keyBytesMax] = [256, 1_024, 16 * 2 ** 20];
 
 /** The further lanes of a receiver are rarely claimed anyway. */
 const markedLanesMax = 64;
@@ -33,7 +32,7 @@ const claimVariables = `own_kind ALIAS FOR k;
   given jsonb := ${hint};
   skipped text[] := ARRAY(SELECT jsonb_array_elements_text(given->'skips'));
   mark text := given->>'mark';
-  most int := coalesce((given->>'most')::int, ${rowClaimsPerPoll});`;
+  most int := coalesce((given->>'most')::int, ${wakesMax});`;
 const isClaimable = `due BETWEEN low AND now_ms
         AND (yields AND claimer = me AND due > now_ms - ${yieldMs}) IS NOT TRUE
         AND CASE WHEN mark IS NULL THEN (claimer = ANY (skipped)) IS NOT TRUE ELSE claimer = mark END`;
