@@ -12,14 +12,14 @@ import { both } from '../guards/removal.ts';
 
 const names = ['a', 'b', 'c'];
 const stateMachine = new URL('simulated:keeper');
-const keeper = defineStateMachine<Uint8Array, void, void, Uint8Array[]>({ version: 1 }, () => {
+const keeper = defineStateMachine<Uint8Array, void, void, void>({ version: 1 }, () => {
   let kept: Uint8Array[] = [];
   return {
     apply: (bytes) => void kept.push(bytes.slice()),
     query: () => undefined,
     snapshot: () => [...kept],
     restore: (saved) => {
-      kept = saved;
+      kept = saved as Uint8Array[];
     },
   };
 });
