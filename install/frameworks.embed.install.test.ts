@@ -182,7 +182,7 @@ describe.each(frameworks.map((framework) => [framework.name, framework] as const
       app: () => deployed,
       line: scripts.start,
       data: () => workshop.data(),
-      write: (server) => say(server, 'lobby', 'hello'),
+      request: (server) => say(server, 'lobby', 'hello'),
     });
 
     test('after kill -9, a due timer and a pending job run without a request', async () => {

@@ -60,6 +60,12 @@ testRecovery({
   line,
   data: () => workshop.data(),
   variable: 'DATABASE_URL',
-  // The page reads the room. The start has written to the database, which is enough for a restore to lose something.
-  write: (server) => server.request('GET', '/'),
+  request: (server) => server.request('GET', '/'),
+  async write(server) {
+    const page = await visit(server.url, 'Ann');
+    await page.getByText('live', { exact: true }).waitFor();
+    await page.getByLabel('Message').fill('This will be lost.');
+    await page.getByRole('button', { name: 'Send' }).click();
+    await page.getByText('Ann This will be lost.').waitFor();
+  },
 });

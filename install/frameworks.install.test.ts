@@ -105,5 +105,5 @@ describe('Express', () => {
     expect(await second.request('GET', '/keys/user')).toBe('{"name":"Ann"}');
   });
 
-  testRecovery({ app: () => app, line, data, write });
+  testRecovery({ app: () => app, line, data, request: write });
 });

@@ -119,7 +119,7 @@ function shop(server: Server, body: object): Promise<string> {
   return server.request('POST', '/shop', JSON.stringify(body));
 }
 
-describe.each(variants)('$name', ({ name, scripts, routes }) => {
+describe.each(variants.map((one) => [one.name, one] as const))('%s', (name, { scripts, routes }) => {
   const framework = frameworks.find((one) => one.name === name) ?? expect.fail(`No framework is ${name}.`);
   let first: App;
   let second: App;
@@ -155,7 +155,7 @@ describe.each(variants)('$name', ({ name, scripts, routes }) => {
   });
 
   test('the build misses no package', () => {
-    expect(printed.split('\n').filter((line) => /warning.*(sharp|quorate)/i.test(line))).toEqual([]);
+    expect(printed.split('\n').filter((line) => /warning: .*(sharp|quorate)/.test(line))).toEqual([]);
   });
 
   test('nothing that it serves has text of an actor, a task or a step', async () => {

@@ -16,7 +16,9 @@ interface Recipe {
   /** The variable that selects PostgreSQL. */
   readonly variable?: string;
   /** A request that needs the cluster. */
-  write(server: Server): Promise<unknown>;
+  request(server: Server): Promise<unknown>;
+  /** Changes the data, if `request` does not. */
+  write?(server: Server): Promise<unknown>;
 }
 
 async function expectQuickExit(server: Server): Promise<void> {
@@ -25,22 +27,24 @@ async function expectQuickExit(server: Server): Promise<void> {
   expect(performance.now() - startedAtMs).toBeLessThan(5_000);
 }
 
-export function testRecovery({ app, line, data, variable = 'QUORATE_DATABASE_URL', write }: Recipe): void {
+export function testRecovery(recipe: Recipe): void {
+  const { app, line, data, variable = 'QUORATE_DATABASE_URL', request, write = request } = recipe;
+
   test('after a start on a busy directory, SIGTERM ends it, or a request starts it once that is free', async () => {
     const directory = data();
     const owner = await Server.start(app(), line, directory);
-    await write(owner);
+    await request(owner);
     const [stopped, waiting] = [
       await Server.start(app(), line, directory),
       await Server.start(app(), line, directory),
     ];
     for (const server of [stopped, waiting]) {
       await expect.poll(() => server.output(), patiently).toContain('ERR_DIRECTORY_IN_USE');
-      await expect(write(server)).rejects.toThrow('status 500');
+      await expect(request(server)).rejects.toThrow('status 500');
     }
     await expectQuickExit(stopped);
     await expectQuickExit(owner);
-    await write(waiting);
+    await request(waiting);
   });
 
   test('SIGTERM ends it while its start waits for the database', async () => {
@@ -61,7 +65,7 @@ export function testRecovery({ app, line, data, variable = 'QUORATE_DATABASE_URL
     await expect.poll(() => server.output(), patiently).toContain('ERR_NOT_ALLOWED');
     await postgres.sql('ALTER ROLE shop LOGIN');
     // Node would warn of a listener for each request.
-    for (let count = 0; count < 12; count++) await write(server);
+    for (let count = 0; count < 12; count++) await request(server);
     expect(server.output()).not.toContain('MaxListenersExceededWarning');
 
     const dump = join(postgres.folder, 'dump');
@@ -70,6 +74,6 @@ export function testRecovery({ app, line, data, variable = 'QUORATE_DATABASE_URL
     await postgres.tool('pg_restore', '--clean', '--single-transaction', '--dbname=shop', dump);
     expect(await server.exitCode()).toBe(1);
     expect(server.output()).toContain('Start this process again');
-    await write(await Server.start(app(), line, database));
+    await request(await Server.start(app(), line, database));
   });
 }
