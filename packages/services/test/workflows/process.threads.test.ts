@@ -14,26 +14,23 @@ import { booking, helper, ran } from '../stored-data/booking.mjs';
 
 const patient = { timeoutMs: 60_000 };
 
-test("the guide's order is charged once, and refunded only if it is cancelled", async () => {
+test("the README's order is charged once, and refunded only if it is cancelled", async () => {
   const charged = new Map<string, number>();
   const bank = {
     charge: async (cents: number, { key }: { key: string }) => void charged.set(key, cents),
-    refund: async ({ key }: { key: string }) => void charged.delete(key),
+    void: async (key: string, _: { key: string }) => void charged.delete(key),
   };
 
   const checkout = defineWorkflow({
     steps: {
       charge: {
         run: ({ key }, cents: number) => bank.charge(cents, { key }),
-        undo: ({ key }) => bank.refund({ key }),
+        undo: ({ key }) => bank.void(key, { key: `${key}-undo` }),
       },
     },
-    async run({ steps, waitFor, sleep }, order: { cents: number }) {
+    async run({ steps, scope, waitFor }, order: { cents: number }) {
       await steps.charge(order.cents);
-      const week = sleep(7 * 86_400_000).then(() => null);
-      const parcel = await Promise.race([waitFor<string>('shipped'), week]);
-      if (parcel === null) throw new Error('Nothing was shipped.');
-      return parcel;
+      return scope(() => waitFor<string>('shipped'), { timeoutMs: 7 * 86_400_000 });
     },
   });
 

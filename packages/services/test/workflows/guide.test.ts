@@ -1,0 +1,172 @@
+/** The examples of the guide to workflows, against a bank whose answers can come too late. */
+import { DurableActors, defineDurableActor, defineWorkflow, type Reply, Workflows } from '@quorate/services';
+import { simulateCluster, type WorkloadCluster } from '@quorate/simulation';
+import { expect, test } from 'vitest';
+import { all, dayMs } from './contract.ts';
+import { stateMachines } from './shop.ts';
+
+function newShop(cluster: Pick<WorkloadCluster, 'sleep'>) {
+  const charges = new Map<string, number>();
+  const voided = new Set<string>();
+  const bank = {
+    async charge(cents: number, { key }: { key: string }) {
+      if (key.endsWith('/slow card')) await cluster.sleep(50_000);
+      if (!voided.has(key)) charges.set(key, cents);
+    },
+    async void(payment: string, _: { key: string }) {
+      voided.add(payment);
+      charges.delete(payment);
+    },
+  };
+
+  const charge = {
+    run: (_: unknown, payment: string, cents: number) => bank.charge(cents, { key: payment }),
+    undo: (_: unknown, payment: string) => bank.void(payment, { key: `${payment}-undo` }),
+    attemptTimeoutMs: 10_000,
+  };
+
+  const checkout = defineWorkflow({
+    steps: {
+      charge: {
+        run: (_, payment: string, cents: number) => bank.charge(cents, { key: payment }),
+        undo: (_, payment: string) => bank.void(payment, { key: `${payment}-undo` }),
+        attemptTimeoutMs: 10_000,
+      },
+    },
+    async run({ id, steps, scope, waitFor }, order: { cents: number }) {
+      await steps.charge(`${id}/payment`, order.cents);
+      return scope(() => waitFor<string>('shipped'), { timeoutMs: 7 * 86_400_000 });
+    },
+  });
+  return { charges, charge, checkout };
+}
+
+const simulate = (play: (cluster: WorkloadCluster) => Promise<void>, more = {}) =>
+  simulateCluster(
+    {
+      seed: 1,
+      nodes: 1,
+      faults: false,
+      stateMachines: { ...stateMachines, ...more, checkout: stateMachines.order },
+    },
+    play,
+  );
+
+test('an order keeps its charge if it is shipped within a week', () =>
+  simulate(async (cluster) => {
+    const { charges, checkout } = newShop(cluster);
+    const checkouts = await Workflows.open(cluster, 'checkout', checkout);
+    for (const id of ['order-17', 'order-18']) await checkouts.at(id).start({ cents: 1_200 });
+    const shown: unknown[] = [];
+    const show = (status: unknown, waitingFor?: readonly string[]) => {
+      shown.push(status);
+      if (waitingFor?.includes('notice shipped')) void checkouts.at('order-17').notify('shipped', 'parcel 5');
+    };
+    for await (const run of checkouts.watch('order-17')) {
+      show(run?.status, run?.waitingFor);
+      if (run?.endedAtMs !== undefined) break;
+    }
+    expect(shown.slice(-3)).toEqual(['waiting', 'running', 'completed']);
+    await cluster.skip(8 * dayMs);
+    expect([...charges]).toEqual([['order-17/payment', 1_200]]);
+    expect((await checkouts.get('order-18'))?.error).toMatchObject({ code: 'ERR_ASK_TIMEOUT' });
+  }));
+
+test('a fallback charges only the second card, although the first charge arrives late', () =>
+  simulate(async (cluster) => {
+    const { charges, charge } = newShop(cluster);
+    const fallback = defineWorkflow({
+      steps: { charge },
+      async run(
+        { id, steps, scope },
+        { card, otherCard, cents }: { card: string; otherCard: string; cents: number },
+      ) {
+        try {
+          await scope(() => steps.charge(`${id}/${card}`, cents), { timeoutMs: 30_000 });
+        } catch {
+          await steps.charge(`${id}/${otherCard}`, cents);
+        }
+      },
+    });
+    const run = (await Workflows.open(cluster, 'order', fallback)).at('a');
+    await run.start({ card: 'slow card', otherCard: 'other card', cents: 5 });
+    await run.result();
+    await cluster.sleep(60_000);
+    expect([...charges]).toEqual([['a/other card', 5]]);
+  }));
+
+test('a cancelled plan keeps the months that were paid', () =>
+  simulate(async (cluster) => {
+    const { charges, charge } = newShop(cluster);
+    const plan = defineWorkflow({
+      steps: { charge },
+      async run({ id, steps, scope, sleepUntil }, dates: number[]) {
+        for (const [month, dateMs] of dates.entries()) {
+          await sleepUntil(dateMs);
+          await scope(() => steps.charge(`${id}/${month}`, 900), { final: true });
+        }
+      },
+    });
+    const run = (await Workflows.open(cluster, 'order', plan)).at('a');
+    await run.start([1, 2, 30].map((days) => cluster.clock.wallMs() + days * dayMs));
+    await cluster.skip(3 * dayMs);
+    await run.cancel();
+    await expect(run.result()).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+    expect([...charges.keys()]).toEqual(['a/0', 'a/1']);
+  }));
+
+test('a chat answers each message, and ends after an idle hour', () =>
+  simulate(async (cluster) => {
+    const answered: string[] = [];
+    const chat = defineWorkflow({
+      steps: { answer: (_, text: string) => void answered.push(text) },
+      async run({ steps, sleep, waitForRound }) {
+        for (let round = 0; ; round++) {
+          const text = await Promise.race([waitForRound<string>('message', round), sleep(3_600_000)]);
+          if (text === undefined) return;
+          await steps.answer(text);
+        }
+      },
+    });
+    const chats = await Workflows.open(cluster, 'order', chat);
+    await chats.at('ann').start();
+    for (const requestId of ['1', '1', '2'])
+      await chats.at('ann', { idempotencyKey: requestId }).append('message', 'Hello');
+    await cluster.sleep(1_000);
+    await cluster.skip(dayMs);
+    await chats.at('ann').result();
+    expect(answered).toEqual(['Hello', 'Hello']);
+  }));
+
+test('an actor and a schedule start runs', async () => {
+  const { checkout } = newShop({ sleep: async () => undefined });
+  const cart = defineDurableActor({
+    state: { cents: 1_200, hasStarted: false },
+    methods: {
+      buy({ id, state, send }) {
+        const run = send<typeof checkout>('checkout', id, { reply: 'started' });
+        run.start({ cents: state.cents }, { version: 1 });
+      },
+    },
+    replies: {
+      started({ state }, { ok }: Reply) {
+        state.hasStarted = ok;
+      },
+    },
+  });
+  await simulate(
+    async (cluster) => {
+      const checkouts = await Workflows.open(cluster, 'checkout', checkout);
+      const carts = await DurableActors.open(cluster, 'cart', cart);
+      await carts.at('ann').buy();
+      await checkouts.schedule('rent', { cents: 90_000 }, { cron: '0 9 1 * *', timezone: 'Europe/Berlin' });
+      await cluster.skip(dayMs);
+      expect(await carts.get('ann')).toMatchObject({ hasStarted: true });
+      expect(await all(checkouts.list())).toMatchObject([
+        { id: 'ann' },
+        { id: expect.stringMatching(/^rent@\d+$/) },
+      ]);
+    },
+    { cart },
+  );
+});
