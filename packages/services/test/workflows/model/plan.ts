@@ -1,92 +1,155 @@
-/** Drawn programs, and the workflow's function that interprets them. */
+/** Drawn programs, as data. `interpret.ts` runs them. */
 import type { Random } from '@quorate/core';
+
+/**
+ * How a step or an undo behaves. Each has one retry, which `failsAWhile` outlasts. `fails` and `kills` continue until the
+ * operator repairs them, `refuses` throws a `NonRetryableError`, and `hangs` ends only at its signal.
+ */
+export type Conduct =
+  | 'works'
+  | 'failsOnce'
+  | 'failsAWhile'
+  | 'fails'
+  | 'refuses'
+  | 'killsOnce'
+  | 'kills'
+  | 'hangs';
+
+/** Only `look` has no undo. `insist` has `exhausted: 'stuck'`, and `stream` is interruptible. */
+export type StepName = 'look' | 'book' | 'insist' | 'stream';
 
 export interface StepPlan {
   readonly kind: 'step';
+  readonly name: StepName;
   readonly ms: number;
-  readonly hasUndo: boolean;
-  /** So many attempts fail. A step has two. */
-  readonly failures: number;
+  readonly run: Conduct;
+  readonly undo: Conduct;
+}
+
+export interface ScopePlan {
+  readonly kind: 'scope';
+  readonly plan: Plan;
+  readonly options: { readonly final?: boolean; readonly timeoutMs?: number };
 }
 
 export type Plan =
   | StepPlan
-  | { readonly kind: 'sleep'; readonly ms: number }
+  | ScopePlan
+  /** The time of `sleepUntil` counts from the start of the run. */
+  | { readonly kind: 'sleep' | 'sleepUntil'; readonly ms: number }
   | { readonly kind: 'notice'; readonly name: string }
-  | { readonly kind: 'call' }
-  | { readonly kind: 'child' | 'try'; readonly plan: Plan }
+  | { readonly kind: 'round'; readonly round: number }
+  | { readonly kind: 'call' | 'throw' }
+  | { readonly kind: 'child'; readonly plan: Plan }
+  | { readonly kind: 'try'; readonly plan: Plan; readonly fallback?: Plan }
   | { readonly kind: 'series' | 'all' | 'race'; readonly plans: readonly Plan[] };
 
-/** The argument of a step. */
-export interface Order {
-  readonly run: string;
-  readonly path: string;
-  readonly plan: StepPlan;
-  readonly release: string;
-  /** What the run has seen so far, so that any other order of results gives other arguments. */
-  readonly trail: string;
-}
-
-/** What a plan needs of a flow. */
-export interface Means {
-  step(name: 'book' | 'look', order: Order): Promise<unknown>;
-  sleep(ms: number): Promise<unknown>;
-  waitFor(name: string): Promise<unknown>;
-  call(path: string): Promise<unknown>;
-  child(plan: Plan): Promise<unknown>;
-}
-
 export const notices = ['paid', 'shipped'];
-/** Its recorded result ties a run to a release. */
-export const firstPath = 'first';
+/** The notice that has rounds, and their number. */
+export const rounds = { name: 'message', count: 3 };
+/** The operator sends it to a run that waits for it, and so sees some runs before their end. */
+export const lastNotice = 'closed';
 
-export function drawPlan(random: Random, depth = 3, isChild = false): Plan {
-  const draw = random.below(depth === 0 ? 8 : 24);
-  if (draw < 4) {
-    const failures = random.chance(0.8) ? 0 : 1 + random.below(2);
-    return { kind: 'step', ms: random.below(4) ** 2 * 60, hasUndo: random.chance(0.7), failures };
-  }
-  if (draw === 4) return { kind: 'call' };
-  // Nobody sends notices to a child.
-  if (draw < 7 && !isChild) return { kind: 'notice', name: notices[draw % 2] ?? '' };
-  if (draw < 8) return { kind: 'sleep', ms: random.below(2_000) };
-  if (draw < 10) return { kind: 'child', plan: drawPlan(random, depth - 1, true) };
-  if (draw < 12) return { kind: 'try', plan: drawPlan(random, depth - 1, isChild) };
-  const plans = Array.from({ length: 2 + random.below(2) }, () => drawPlan(random, depth - 1, isChild));
-  return { kind: draw < 17 ? 'series' : draw < 20 ? 'all' : 'race', plans };
+export const plainStep: StepPlan = { kind: 'step', name: 'look', ms: 0, run: 'works', undo: 'works' };
+
+interface Limits {
+  readonly depth: number;
+  readonly hasScopes: boolean;
+  /** Nobody sends notices to a child. */
+  readonly isChild: boolean;
 }
 
-/** @returns all results in the order in which the code has seen them */
-export async function interpret(means: Means, run: string, release: string, whole: Plan): Promise<string> {
-  let trail = '';
-  const begin = async (plan: Plan, path: string): Promise<unknown> => {
-    switch (plan.kind) {
-      case 'step':
-        return means.step(plan.hasUndo ? 'book' : 'look', { run, path, plan, release, trail });
-      case 'sleep':
-        return means.sleep(plan.ms);
-      case 'notice':
-        return means.waitFor(plan.name);
-      case 'call':
-        return means.call(path);
-      case 'child':
-        return means.child(plan.plan);
-      case 'try':
-        return follow(plan.plan, `${path}t`).catch((error: Error) => error.message);
-      case 'series':
-        for (const [at, one] of plan.plans.entries()) await follow(one, path + at);
-        return undefined;
-      default: {
-        const branches = plan.plans.map((one, at) => follow(one, path + at));
-        return plan.kind === 'all' ? Promise.all(branches) : Promise.race(branches);
-      }
+/** Draws one of the keys, each as often as its value says. */
+export function drawKey<Key extends string>(random: Random, weights: Partial<Record<Key, number>>): Key {
+  const keys = Object.entries<number | undefined>(weights).flatMap(([key, weight]) =>
+    Array(weight).fill(key),
+  );
+  return keys[random.below(keys.length)];
+}
+
+/** @param isDeadly whether a step or an undo kills every worker that runs it */
+export function drawRun(random: Random, isDeadly: boolean): Plan {
+  const limits = { hasScopes: random.chance(0.65), isChild: false };
+  const plans = [2, 3].map((depth) => drawPlan(random, { ...limits, depth }));
+  if (isDeadly) plans.splice(random.below(2), 0, drawDeadly(random, limits.hasScopes));
+  if (random.chance(0.3)) plans.push({ kind: 'notice', name: lastNotice });
+  return { kind: 'series', plans };
+}
+
+function drawPlan(random: Random, limits: Limits): Plan {
+  const { depth, hasScopes, isChild } = limits;
+  const inner = (own?: Partial<Limits>) => drawPlan(random, { ...limits, depth: depth - 1, ...own });
+  const kind = drawKey<Plan['kind'] | 'guarded' | 'hanging'>(random, {
+    ...{ step: 12, call: 2, sleep: 2, sleepUntil: 1 },
+    ...(!isChild && { notice: 2, round: 2 }),
+    ...(depth > 0 && { child: 4, try: 4, series: 10, all: 6, race: 8 }),
+    ...(depth > 0 && hasScopes && { scope: 10, guarded: 14, hanging: 1 }),
+  });
+  switch (kind) {
+    case 'step':
+      return drawStep(random);
+    case 'call':
+    case 'throw':
+      return { kind };
+    case 'sleep':
+      return { kind, ms: random.below(2_000) };
+    case 'sleepUntil':
+      return { kind, ms: random.below(6_000) };
+    case 'notice':
+      return { kind, name: notices[random.below(notices.length)] ?? '' };
+    case 'round':
+      return { kind, round: random.below(rounds.count) };
+    case 'child':
+      return { kind, plan: inner({ isChild: true }) };
+    case 'try':
+      return { kind, plan: inner() };
+    case 'scope':
+      return drawScope(random, inner({ depth: depth - random.below(2) }));
+    case 'guarded': {
+      const plans: Plan[] = [drawStep(random), inner()];
+      if (random.chance(0.3)) plans.push({ kind: 'throw' });
+      return { kind: 'try', plan: drawScope(random, { kind: 'series', plans }), fallback: drawStep(random) };
     }
+    case 'hanging':
+      return drawHanging(random);
+    default:
+      return { kind, plans: Array.from({ length: 2 + random.below(2) }, () => inner()) };
+  }
+}
+
+function drawStep(random: Random): StepPlan {
+  const name = drawKey<StepName>(random, { look: 2, book: 5, insist: 1, stream: 2 });
+  const trouble = name === 'insist' ? 8 : 1;
+  const usual = { failsOnce: 5, refuses: 2, killsOnce: 1 };
+  return {
+    kind: 'step',
+    name,
+    ms: random.below(4) ** 2 * 60,
+    run: drawKey<Conduct>(random, { ...usual, works: 70, failsAWhile: trouble, fails: 2 * trouble }),
+    undo: drawKey<Conduct>(random, { ...usual, works: 45, failsAWhile: 3, fails: 3 }),
   };
-  const follow = async (plan: Plan, path: string): Promise<void> => {
-    const value = await begin(plan, path);
-    trail += `${path}(${value ?? ''}) `;
+}
+
+function drawScope(random: Random, plan: Plan): ScopePlan {
+  const options = {
+    ...(random.chance(0.35) && { final: true }),
+    ...(random.chance(0.45) && { timeoutMs: 1 + random.below(1_500) }),
   };
-  await follow({ kind: 'step', ms: 0, hasUndo: false, failures: 0 }, firstPath);
-  await follow(whole, '/');
-  return trail;
+  return { kind: 'scope', plan, options };
+}
+
+/** Only the timeout ends this step, also through a scope in between. */
+function drawHanging(random: Random): Plan {
+  const step: Plan = { ...drawStep(random), name: 'stream', run: 'hangs' };
+  const plan = random.chance(0.5) ? step : drawScope(random, step);
+  return { kind: 'try', plan: { kind: 'scope', plan, options: { timeoutMs: 1 + random.below(1_000) } } };
+}
+
+function drawDeadly(random: Random, hasScopes: boolean): Plan {
+  const book = { ...plainStep, name: 'book' } as const;
+  const plans: Plan[] = random.chance(0.6)
+    ? [book, { ...drawStep(random), run: 'kills' }]
+    : [book, { ...book, undo: 'kills' }, { kind: 'throw' }];
+  const plan: Plan = { kind: 'series', plans };
+  return hasScopes ? { kind: 'try', plan: drawScope(random, plan) } : plan;
 }

@@ -36,7 +36,8 @@ export async function transcriptOf(release: Release, seed: number): Promise<stri
     history.changeWorker();
     while (execution.seen < lengthMax) {
       const entry = history.entries[execution.seen] ?? history.append(execution);
-      if (entry === undefined) return;
+      if (entry === undefined || (isForced && changedAt !== undefined && isUnaskedPause(entry, execution)))
+        return;
       void countMicrotasks();
       await execution.take(entry);
       lines.push(describe(entry, execution, history.takeFresh(entry, execution)));
@@ -46,6 +47,13 @@ export async function transcriptOf(release: Release, seed: number): Promise<stri
   await execute(random.chance(0.1), isTakenOver ? 1 + random.below(20) : entriesMax);
   if (isTakenOver) await execute(random.chance(0.8), entriesMax, random.below(20));
   return lines;
+}
+
+/** In a forced run that has stopped, 0.7.0 forgets such an entry, and waits for ever if the code asks for it later. */
+function isUnaskedPause(entry: Entry, { wishes }: Execution): boolean {
+  return (
+    entry.kind === 'settled' && entry.key.startsWith('sleep after') && wishes.get(entry.key) === undefined
+  );
 }
 
 function describe(entry: Entry, execution: Execution, fresh: readonly Wish[]): string {

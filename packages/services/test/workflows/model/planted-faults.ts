@@ -1,0 +1,101 @@
+/** Faults that the model has to find. Each lasts until its result is disposed. */
+import type { Entry } from '../../../src/workflows/run-format.ts';
+import { Scope } from '../../../src/workflows/scope.ts';
+import { Wishes } from '../../../src/workflows/wishes.ts';
+import { wrap } from './actor-methods.ts';
+
+interface PlantedFault {
+  plant(): Disposable;
+  /** Matches the first line of what the model reports. */
+  readonly finding: RegExp;
+}
+
+function replace<Owner, Name extends keyof Owner>(
+  owner: Owner,
+  name: Name,
+  change: (method: Owner[Name]) => Owner[Name],
+): Disposable {
+  const original = owner[name];
+  owner[name] = change(original);
+  return {
+    [Symbol.dispose]() {
+      owner[name] = original;
+    },
+  };
+}
+
+const ofReplay = /fails to fit|recorded twice|its arguments|as without crashes/;
+
+export const plantedFaults: Record<string, PlantedFault> = {
+  // A replay gets the notices first, which is a possible order, but not the one that the first execution had.
+  'a replay has another order than the history': {
+    finding: ofReplay,
+    plant: () =>
+      wrap('begin', (begin) => (...given) => {
+        const begun = begin(...given);
+        if (begun?.entries[0]?.[0] !== 0) return begun;
+        const rankOf = ({ kind }: Entry) => ['notified', 'started'].indexOf(kind);
+        const entries = begun.entries
+          .map(([, entry]) => entry)
+          .sort((one, other) => rankOf(other) - rankOf(one));
+        return { ...begun, entries: [...entries.entries()] };
+      }),
+  },
+  'a former worker is not fenced': {
+    finding: ofReplay,
+    plant: () =>
+      wrap(
+        'record',
+        (record) =>
+          (run, [runId], event) =>
+            record(run, [runId, run.state.epoch], event),
+      ),
+  },
+  'arguments are not checked': {
+    finding: ofReplay,
+    plant: () =>
+      wrap(
+        'record',
+        (record) =>
+          (run, lease, { print: _, ...event }) =>
+            record(run, lease, event),
+      ),
+  },
+  "the starter's version is ignored": {
+    finding: /the version of the code that wrote its input/,
+    plant: () =>
+      wrap(
+        'start',
+        (start) =>
+          (run, ...given) =>
+            start(run, ...given.slice(0, 4)),
+      ),
+  },
+  'an inner scope is not stopped': {
+    finding: /closed scope|stopped scope|its scope|after a stop|is undone|each run ends/,
+    plant: () =>
+      replace(
+        Scope.prototype,
+        'withInner',
+        () =>
+          function (this: Scope) {
+            return new Set([this]);
+          },
+      ),
+  },
+  'an undo that keeps failing is not reported': {
+    finding: /an undo that keeps failing is reported/,
+    plant: () =>
+      replace(
+        Wishes.prototype,
+        'add',
+        (add) =>
+          function (this: Wishes, wish) {
+            const { work } = wish;
+            if (work.kind === 'step' && work.isUndoing)
+              Object.assign(work, { step: { ...work.step, retries: Number.POSITIVE_INFINITY } });
+            add.call(this, wish);
+          },
+      ),
+  },
+};
