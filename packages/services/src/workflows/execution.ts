@@ -105,9 +105,13 @@ export class Execution implements ProgramHost {
   takeNeedlessAlarms(): Alarm[] {
     const needless: Alarm[] = [];
     // A deploy can take back the failure of the whole function, which then needs its sleeps again.
-    if (this.#program.root.phase !== 'running' || this.wishes.droppedSleeps.size === 0) return needless;
-    for (const [key, atMs] of this.#alarms)
-      if (this.wishes.droppedSleeps.has(key) && this.#alarms.delete(key)) needless.push([atMs, key]);
+    if (this.#program.root.phase !== 'running') return needless;
+    for (const key of this.wishes.staleSleeps) {
+      const atMs = this.#alarms.get(key);
+      if (atMs !== undefined) needless.push([atMs, key]);
+      this.#alarms.delete(key);
+    }
+    this.wishes.staleSleeps.clear();
     return needless.slice(-needlessAlarmsMax);
   }
 

@@ -142,7 +142,7 @@ export class FlowCalls {
       if (outcome === undefined || outcome.ok || outcome.retryMs === undefined) return outcome;
       // The actor has begun this pause when it recorded the failure.
       const pause = { scope, key: sleepAfter(key), print: '', isAsked: true, isPause: true };
-      if (isHalted()) return void this.#host.wishes.droppedSleeps.add(pause.key);
+      if (isHalted()) return void this.#host.wishes.dropSleep(pause.key);
       const woken = await this.#wish({ ...pause, work: { kind: 'sleep', ms: outcome.retryMs } });
       if (woken === undefined || isHalted()) return undefined;
     }

@@ -10,6 +10,8 @@ const keyOf = (name: string, isRound: boolean): string => (isRound ? 'r' : 'n') 
 export class Notices {
   readonly #values = new Map<string, Payload>();
   readonly #waiters = new Map<string, Set<Waiter>>();
+  /** The number of waiters for each key that are shown. */
+  readonly #shown = new Map<string, number>();
   /** How often in a row the code has got each notice, since it last had to wait. */
   readonly #rereads = new Map<string, number>();
 
@@ -18,12 +20,7 @@ export class Notices {
   }
 
   *awaited(): Generator<string> {
-    for (const [key, waiters] of this.#waiters)
-      for (const { isShown } of waiters)
-        if (isShown) {
-          yield key.slice(1);
-          break;
-        }
+    for (const key of this.#shown.keys()) yield key.slice(1);
   }
 
   set(name: string, isRound: boolean, notice: Payload): void {
@@ -48,6 +45,7 @@ export class Notices {
       if (this.#values.has(key)) return resolve(this.#values.get(key));
       const waiter = { key, resolve, scope, isShown: true };
       scope.waiters.add(waiter);
+      this.#shown.set(key, (this.#shown.get(key) ?? 0) + 1);
       this.#waiters.set(key, (this.#waiters.get(key) ?? new Set<Waiter>()).add(waiter));
     }).then((notice) => {
       this.#rereads.set(key, rereads);
@@ -55,7 +53,16 @@ export class Notices {
     });
   }
 
+  hide(waiter: Waiter): void {
+    if (!waiter.isShown) return;
+    waiter.isShown = false;
+    const count = this.#shown.get(waiter.key) ?? 0;
+    if (count > 1) this.#shown.set(waiter.key, count - 1);
+    else this.#shown.delete(waiter.key);
+  }
+
   drop(waiter: Waiter): void {
+    this.hide(waiter);
     waiter.scope.waiters.delete(waiter);
     const waiters = this.#waiters.get(waiter.key);
     waiters?.delete(waiter);

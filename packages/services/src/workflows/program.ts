@@ -238,7 +238,7 @@ export class Program {
     this.countWork(scope.outer, 1);
     const sleeps = [...scope.wishes].filter(({ work, isPause }) => work.kind === 'sleep' && !isPause);
     this.#host.wishes.halt(sleeps, false);
-    for (const waiter of scope.waiters) waiter.isShown = false;
+    for (const waiter of scope.waiters) this.notices.hide(waiter);
     this.#drain(scope);
     await this.#idle(scope);
     if (isFinal) scope.forgetUndos();

@@ -49,6 +49,8 @@ interface Lane {
 export class Wishes {
   /** Their keys. The actor may not know that they were dropped, and then still records their ends. */
   readonly droppedSleeps = new Set<string>();
+  /** The dropped sleeps whose alarms may still be set. */
+  readonly staleSleeps = new Set<string>();
   readonly #open = new Map<string, Wish>();
   readonly #steps: Lane = { admitted: new Set(), queued: new Set() };
   /** They have a lane of their own, so that a timeout does not wait behind a thousand steps. */
@@ -109,9 +111,14 @@ export class Wishes {
       return queued.delete(wish) || wish.work.kind === 'sleep' || (isQuiet && admitted.has(wish));
     });
     for (const wish of dropped) {
-      if (wish.work.kind === 'sleep') this.droppedSleeps.add(wish.key);
+      if (wish.work.kind === 'sleep') this.dropSleep(wish.key);
       this.settle(wish, undefined);
     }
+  }
+
+  dropSleep(key: string): void {
+    this.droppedSleeps.add(key);
+    this.staleSleeps.add(key);
   }
 
   #laneOf({ work }: Wish): Lane {
