@@ -2,7 +2,7 @@
 import type { WorkflowEvent } from '@quorate/services';
 import type { RunInspector, ShownRun } from '@quorate/services/internal';
 import { shortened, timeText } from '../short-text.ts';
-import type { Field } from './job-text.ts';
+import { causesOf, type Field } from './job-text.ts';
 import { typedJson } from './typed-json.ts';
 
 export const statuses = ['running', 'waiting', 'stuck', 'completed', 'failed', 'cancelled'] as const;
@@ -20,7 +20,7 @@ export function runFields(
     ['Status', `${statusText(run)}${run.isForced ? ' (retried with force)' : ''}`],
     ['Problem', run.problem ?? ''],
     ...run.waitingFor.map((wait): Field => ['Waits for', wait]),
-    ['Error', error ? failureText(error) : ''],
+    ...(error ? errorFields(error) : []),
     ...undoErrors.map((one): Field => ['Undo error', failureText(one)]),
     ['Parent', parent ? `${parent.name} ${typedJson(parent.id)}` : ''],
     ['Version', run.version === 0 ? 'none: no worker has begun the run' : `${run.version}`],
@@ -38,7 +38,8 @@ export function statusText({ status, isCancelled, endedAtMs }: ShownRun): string
 
 /** The most urgent fact about a run, for a list. */
 export function runNote({ problem, undoErrors: [undoError] = [], error, waitingFor }: ShownRun): string {
-  if (undoError !== undefined) return shortened(`an undo has failed: ${failureText(undoError)}`);
+  if (undoError !== undefined && problem === undefined)
+    return shortened(`an undo has failed: ${failureText(undoError)}`);
   return shortened(problem ?? (error ? failureText(error) : waitingFor.join(', ')));
 }
 
@@ -46,7 +47,7 @@ export function eventNote({ value, error, dueAtMs, target }: WorkflowEvent): str
   const parts = [
     target && `${target.name} ${typedJson(target.id)}`,
     valueText(value),
-    error && shortened(failureText(error)),
+    error && shortened([failureText(error), ...detailsOf(error)].join('; ')),
     // A sleep can end after the last date that JavaScript has.
     dueAtMs && `${error ? 'next attempt at' : 'until'} ${timeText(dueAtMs) || dueAtMs}`,
   ];
@@ -66,15 +67,62 @@ export function durationText(ms: number): string {
 
 /** A run or an entry for JSON. Fields without a value are left out. */
 export function runData(record: Partial<Pick<ShownRun, 'error' | 'undoErrors'>>): object {
-  const present = (fields: object): object =>
-    Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-  const errorData = ({ code, message, details }: Failure): object => present({ code, message, details });
   const { error, undoErrors } = record;
   return present({ ...record, error: error && errorData(error), undoErrors: undoErrors?.map(errorData) });
 }
 
-function failureText({ code, message }: Failure): string {
-  return code === undefined ? message || '(no message)' : `${code}: ${message}`;
+function errorData(error: Failure): object {
+  const { name, code, message, details } = error;
+  const [properties, causes, places] = [propertiesOf(error), causesOf(error.cause), placesOf(error)];
+  return present({
+    name: name === 'Error' ? undefined : name,
+    code,
+    message,
+    details,
+    properties,
+    causes: causes.length === 0 ? undefined : causes.map(present),
+    stack: places.length === 0 ? undefined : places,
+  });
+}
+
+function present(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}
+
+function errorFields(error: Failure): Field[] {
+  const properties = propertiesOf(error);
+  return [
+    ['Error', failureText(error)],
+    ['Properties', valueText(properties)],
+    ...causesOf(error.cause).map((cause): Field => ['Cause', failureText(cause)]),
+    ['Thrown', placesOf(error)[0] ?? ''],
+  ];
+}
+
+/** The properties and the causes of an error, for one line. */
+function detailsOf(error: Failure): string[] {
+  const causes = causesOf(error.cause).map((cause) => `cause: ${failureText(cause)}`);
+  return [valueText(propertiesOf(error)), ...causes].filter(Boolean);
+}
+
+/** Those that the app has added, such as `status`. */
+function propertiesOf(error: Failure): object | undefined {
+  const { name: _name, code: _code, details: _details, ...others } = error;
+  return Object.keys(others).length === 0 ? undefined : others;
+}
+
+/** The frames of a stored stack. An error without one has those of this process, but no `name` of its own. */
+function placesOf(error: Failure): string[] {
+  return Object.hasOwn(error, 'name') ? (error.stack?.match(/(?<=^ +)at .*/gm) ?? []) : [];
+}
+
+function failureText({
+  name = 'Error',
+  code,
+  message,
+}: Pick<Failure, 'code' | 'message'> & { name?: string }): string {
+  const kind = code ?? (name === 'Error' ? undefined : name);
+  return kind === undefined ? message || '(no message)' : `${kind}: ${message}`;
 }
 
 function valueText(value: unknown): string {

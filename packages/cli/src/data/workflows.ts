@@ -14,7 +14,11 @@ import { durationText, eventNote, runData, runFields, runNote, statuses } from '
 import { parseValue, recordJson, typedJson } from './typed-json.ts';
 
 type ListFlags = DataFlags & Partial<RunFilter> & { readonly limit?: number };
-type ChangeFlags = DataFlags & { readonly force?: boolean; readonly text?: boolean };
+type ChangeFlags = DataFlags & {
+  readonly force?: boolean;
+  readonly text?: boolean;
+  readonly idempotencyKey?: string;
+};
 
 const help = `
 None of these needs the code of the workflow. After a change, a worker of the
@@ -25,6 +29,7 @@ Examples:
   quorate workflows list checkout --status stuck
   quorate workflows get checkout order-17 --directory ./data
   quorate workflows notify checkout order-17 shipped '"parcel 5"'
+  quorate workflows append chat ann message --text 'Where is my parcel?'
   quorate workflows cancel checkout order-17`;
 
 const listHelp = `
@@ -32,9 +37,16 @@ A line has the id, the status, the start, and the run's problem, error or what
 it waits for. For runs, --json prints JSON Lines.`;
 
 const retryHelp = `
-With --force, the run from then on ignores differing arguments and entries that
-the code does not ask for, and runs the steps that its history lacks. That can
-repeat a step which was renamed.`;
+With --force, a run that is stuck at a failing undo tries it once more, and
+then skips it. That undo is listed among the run's errors, and the others run.
+
+Any other run that is stuck or waiting from then on ignores differing arguments
+and entries that the code does not ask for, and runs the steps that its history
+lacks. That can repeat a step which was renamed.`;
+
+const appendHelp = `
+Each call adds a round, even with an equal value. With --idempotency-key, a
+repeated call adds none, and prints the same round.`;
 
 const nameHelp = 'the key of a workflow in stateMachines';
 
@@ -68,7 +80,7 @@ export function addWorkflows(program: Command): void {
     .addHelpText('after', '\nLong values are shortened, except with --json.')
     .action(showRun);
   ofRun('retry', 'Try a stuck run now.')
-    .option('--force', 'continue although the code does not fit the history')
+    .option('--force', 'skip a failing undo, or ignore that the code differs')
     .addHelpText('after', retryHelp)
     .action((name: string, id: string, flags: ChangeFlags) =>
       change(name, id, flags, { kind: 'retry', force: flags.force }),
@@ -76,15 +88,20 @@ export function addWorkflows(program: Command): void {
   ofRun('cancel', 'Stop a run, and undo it.').action((name: string, id: string, flags: ChangeFlags) =>
     change(name, id, flags, { kind: 'cancel' }),
   );
-  ofRun('notify', 'Set a notice of a run.')
-    .argument('<notice>', 'the name that the run passes to waitFor')
-    .argument('[value]', 'JSON')
-    .option('--text', 'pass the value as a string, as it is')
-    .action((name: string, id: string, notice: string, given: string | undefined, flags: ChangeFlags) => {
-      const value =
-        given === undefined || flags.text ? given : parseValue(given, '. To pass a string, add --text');
-      return change(name, id, flags, { kind: 'notify', notice, value });
-    });
+  const ofNotice = (kind: 'notify' | 'append', description: string, wait: string): Command =>
+    ofRun(kind, description)
+      .argument('<notice>', `the name that the run passes to ${wait}`)
+      .argument('[value]', 'JSON')
+      .option('--text', 'pass the value as a string, as it is')
+      .action((name: string, id: string, notice: string, given: string | undefined, flags: ChangeFlags) => {
+        const value =
+          given === undefined || flags.text ? given : parseValue(given, '. To pass a string, add --text');
+        return change(name, id, flags, { kind, notice, value, idempotencyKey: flags.idempotencyKey });
+      });
+  ofNotice('notify', 'Set a notice of a run.', 'waitFor');
+  ofNotice('append', 'Add a round to a notice of a run.', 'waitForRound')
+    .option('--idempotency-key <key>', 'makes the call safe to repeat')
+    .addHelpText('after', appendHelp);
   ofRun('remove', 'Delete a run that has ended. Its id can then start again.')
     .option('--force', 'also delete an unfinished run, without undoing it')
     .action((name: string, id: string, flags: ChangeFlags) =>
@@ -173,8 +190,8 @@ async function withRuns(
 }
 
 async function change(name: string, id: string, flags: DataFlags, wanted: RunChange): Promise<void> {
-  const outcome = await withData(flags, 'running', (source, limits) =>
+  const { text, ...data } = await withData(flags, 'running', (source, limits) =>
     changeRun({ cluster: source as Cluster, config: flags.config, name, id }, wanted, limits),
   );
-  print(flags, { workflow: name, id }, wrapped(outcome));
+  print(flags, { workflow: name, id, ...data }, wrapped(text));
 }

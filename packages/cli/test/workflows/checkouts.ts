@@ -94,6 +94,8 @@ export async function expectRepairs(
 ): Promise<void> {
   expect(await shown('list')).toMatch(/undo failed\n +checkout +3 +1 +0\n$/);
   expect(await shown('retry checkout changed --force')).toContain('tried again');
+  for (const _ of ['first', 'again'])
+    expect(await shown('append checkout usual note 1 --idempotency-key k')).toContain('round 0 of "note"');
   expect(await runs.at('changed', limits).result()).toBe('parcel 1');
   await runs.at('late', limits).cancel();
   await expectTroubles(cluster, 0, 1);

@@ -14,6 +14,8 @@ export interface ShownRun extends Omit<WorkflowInfo, 'result'> {
   /** Whether `cancel` was called before the end. */
   readonly isCancelled: boolean;
   readonly isForced: boolean;
+  /** The key of the failing undo at which the run is stuck. */
+  readonly stuckUndo: string | undefined;
   /** Only until the parent has been told of the end. */
   readonly parent: { readonly name: string; readonly id: string } | undefined;
 }
@@ -127,6 +129,7 @@ function shownRunOf(id: string, state: unknown): ShownRun | undefined {
     entries: length,
     isCancelled: cancelled !== 'no',
     isForced,
+    stuckUndo: state.status === 'stuck' ? state.stuckUndo : undefined,
     parent: parent === null ? undefined : { name: parent[0], id: parent[1] },
   };
 }

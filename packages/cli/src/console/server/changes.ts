@@ -6,7 +6,7 @@ import { findRunningActors } from '@quorate/services/internal';
 import { droppedText } from '../../data/actor-text.ts';
 import { openKeys } from '../../data/data-command.ts';
 import { changeJob } from '../../data/jobs.ts';
-import { changeRun } from '../../data/run-changes.ts';
+import { changeRun, type RunChange } from '../../data/run-changes.ts';
 import { parseValue } from '../../data/typed-json.ts';
 
 /** By name. Each resolves with a sentence on its outcome. */
@@ -45,7 +45,14 @@ export function changesOf(cluster: Cluster): Actions {
 
 /** @param config the path of the configuration file */
 export function runChangesOf(cluster: Cluster, config: string): Actions {
-  const ofRun = (kind: 'retry' | 'cancel' | 'remove') => (name: string, id: string) =>
-    changeRun({ cluster, config, name, id }, { kind }, { timeoutMs: 10_000, signal: cluster.stopped });
-  return { 'retry-run': ofRun('retry'), 'cancel-run': ofRun('cancel'), 'remove-run': ofRun('remove') };
+  const limits = { timeoutMs: 10_000, signal: cluster.stopped };
+  const ofRun = (change: RunChange) => async (name: string, id: string) =>
+    (await changeRun({ cluster, config, name, id }, change, limits)).text;
+  return {
+    'retry-run': ofRun({ kind: 'retry' }),
+    'force-run': ofRun({ kind: 'retry', force: true }),
+    'skip-undo': ofRun({ kind: 'skip-undo' }),
+    'cancel-run': ofRun({ kind: 'cancel' }),
+    'remove-run': ofRun({ kind: 'remove' }),
+  };
 }

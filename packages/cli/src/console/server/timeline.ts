@@ -16,6 +16,9 @@ interface Activity {
   readonly link: Link | undefined;
 }
 
+/** A run lists at most so many of its waits. */
+const shownWaitsMax = 20;
+
 const tones: Readonly<Record<string, Span['tone']>> = {
   completed: 'lead',
   notified: 'lead',
@@ -35,7 +38,10 @@ export function timelineOf(
   const isLast = from + events.length >= run.entries;
   const isOpen = isLast && run.endedAtMs === undefined;
   const endMs = Math.max(isOpen ? nowMs : 0, ...events.map(({ atMs }) => atMs));
-  const activities = activitiesOf(events, endMs, isOpen ? 'waiting' : isLast ? 'abandoned' : 'continues');
+  const activities = activitiesOf(events, endMs, isOpen ? 'waiting' : isLast ? 'abandoned' : 'continues').map(
+    (activity) =>
+      isDropped(run, activity) ? { ...activity, outcome: 'dropped', tookMs: undefined } : activity,
+  );
   const startMs = Math.max(run.startedAtMs, Math.min(endMs, ...activities.map(({ fromMs }) => fromMs)));
   // The worker has measured a step with its own clock, so the step may seem to begin before the run.
   const shareAt = (atMs: number): number => Math.max(0, atMs - startMs) / Math.max(1, endMs - startMs);
@@ -57,6 +63,15 @@ export function timelineOf(
       ...(link && { links: { 0: link } }),
     })),
   };
+}
+
+/** The history has no entry for a sleep or a timeout that a scope has dropped, but the run no longer waits for it. */
+function isDropped({ status, waitingFor }: ShownRun, { name, outcome }: Activity): boolean {
+  if (outcome === 'abandoned') return name.startsWith('timeout ');
+  const isListComplete = status === 'waiting' && waitingFor.length < shownWaitsMax;
+  return (
+    isListComplete && outcome === 'waiting' && /^(sleep|timeout) /.test(name) && !waitingFor.includes(name)
+  );
 }
 
 /** @param unfinished the outcome of what has started and not ended among these events */

@@ -96,7 +96,7 @@ async function oneRun(
     rows: runFields(name, run, values).map((cells, at) => ({
       cells,
       ...(cells[0] === 'Parent' && run.parent && { links: { 1: linkTo(run.parent.name, run.parent.id) } }),
-      buttons: canWrite && at === 0 ? buttonsOf(name, run) : [],
+      buttons: canWrite && at === 0 ? [...buttonsOf(name, run), ...forcingButtonsOf(name, run)] : [],
     })),
   };
   const next = from + limit < run.entries ? `${from + limit}` : undefined;
@@ -126,4 +126,16 @@ function buttonsOf(workflow: string, { id, status, endedAtMs, isCancelled }: Sho
     ...(status === 'stuck' ? [{ label: 'Retry', action: action('retry-run') }] : []),
     ...(isCancelled ? [] : [cancel]),
   ];
+}
+
+/** Only the page of a run has these, because it shows what they would get the run past. */
+function forcingButtonsOf(workflow: string, { id, status, stuckUndo, isForced }: ShownRun): Button[] {
+  const action = (name: string) => ({ name, target: workflow, value: id });
+  if (stuckUndo !== undefined) {
+    const confirm = `Skip ${stuckUndo} if it fails once more? You then have to undo that step yourself.`;
+    return [{ label: 'Skip undo', action: action('skip-undo'), confirm }];
+  }
+  if (isForced || (status !== 'stuck' && status !== 'waiting')) return [];
+  const confirm = `From now on, continue the run ${id} where the code does not fit its history? That can repeat a step which was renamed.`;
+  return [{ label: 'Force', action: action('force-run'), confirm }];
 }
