@@ -388,6 +388,13 @@ test('the resources of services that a member imports after its start reach its 
     await (await Kv.open(await site.connect('web'), patient)).put('price', 1);
   }));
 
+test('a client with restricted rights cannot open a worker of a workflow, even with the right to the services', () =>
+  new Site().play(async (site) => {
+    await site.start({ shop: { write: ['order', '@services'] } });
+    const opening = Workflows.open(await site.connect('shop'), 'order', defineWorkflow({ run: () => 1 }));
+    await expect(opening).rejects.toMatchObject(denied('work: false'));
+  }));
+
 test("the right to a workflow's group is enough for its runs, and reaches no other actor", () =>
   new Site().play(async (site) => {
     const order = defineWorkflow({ run: ({ waitFor }) => waitFor('paid') });
@@ -404,6 +411,7 @@ test("the right to a workflow's group is enough for its runs, and reaches no oth
         () => actors.at(troublesId, options).remove(),
       ])
         await expect(call()).rejects.toMatchObject({ code: 'ERR_NOT_ALLOWED' });
+    expect(await run.append('message')).toBe(0);
     await run.notify('paid', 5);
     expect(await run.result()).toBe(5);
     await run.remove();

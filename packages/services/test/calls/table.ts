@@ -839,6 +839,8 @@ const finishRun = async ({ cluster, id, value }: Context) => {
   await flows.at(id).notify('go');
   await flows.at(id).result();
 };
+const hasScheduledRuns = async ({ jobs, id }: Context) =>
+  (await jobs.schedules()).some(({ name }) => name.endsWith(`/flow/${id}`));
 
 const workflowRows: Record<string, Row> = {
   'Workflows.open': {
@@ -853,6 +855,11 @@ const workflowRows: Record<string, Row> = {
   'WorkflowRun.notify': {
     given: startRun,
     call: ({ flows, id, value, options }) => flows.at(id, options()).notify('paid', value),
+    effect: async (context) => (await eventOf(context, 'notified'))?.value,
+  },
+  'WorkflowRun.append': {
+    given: startRun,
+    call: ({ flows, id, value, options }) => flows.at(id, options()).append('message', value),
     effect: async (context) => (await eventOf(context, 'notified'))?.value,
   },
   'WorkflowRun.cancel': {
@@ -879,6 +886,11 @@ const workflowRows: Record<string, Row> = {
     given: startRun,
     call: async ({ flows, id, options }) => (await flows.get(id, options()))?.id === id,
   },
+  'Workflows.watch': {
+    right: 'read',
+    given: startRun,
+    call: async ({ flows, id, options }) => (await first(flows.watch(id, options())))?.id === id,
+  },
   'Workflows.list': {
     right: 'read',
     given: startRun,
@@ -888,6 +900,21 @@ const workflowRows: Record<string, Row> = {
     right: 'read',
     given: startRun,
     call: async ({ flows, id, options }) => (await all(flows.history(id, options())))[0]?.value,
+  },
+  'Workflows.history with follow': {
+    right: 'read',
+    given: finishRun,
+    call: async ({ flows, id, options }) =>
+      (await all(flows.history(id, options({ follow: true }))))[0]?.value,
+  },
+  'Workflows.schedule': {
+    call: ({ flows, id, value, options }) => flows.schedule(id, value, options({ cron: '0 0 1 7 *' })),
+    effect: hasScheduledRuns,
+  },
+  'Workflows.unschedule': {
+    given: ({ flows, id, value }) => flows.schedule(id, value, { cron: '0 0 1 7 *' }),
+    call: ({ flows, id, options }) => flows.unschedule(id, options()),
+    effect: not(hasScheduledRuns),
   },
   'Workflows.check': {
     right: 'read',

@@ -1,4 +1,4 @@
-/** The rules that versions 7 and 8 have changed, beside those of earlier versions, which replays still follow. */
+/** The rules that versions 7 to 9 have changed, beside those of earlier versions, which replays still follow. */
 import { describe, expect, test } from 'vitest';
 import type { Report, Taken, Watch } from '../../src/format/job-messages.ts';
 import { type Command, commandKind } from '../../src/format/message.ts';
@@ -113,6 +113,23 @@ describe.each([
     machine.take('workApart', 1);
     machine.passLeaseTime(1_000);
     expect(machine.statesOf('a', 'b').sort()).toEqual(['failed', 'waiting']);
+  });
+});
+
+describe.each(['enqueue', 'run'] as const)('the failure of a job of %s that has lost its workers', (way) => {
+  test.each([
+    [8, null],
+    [9, 'ERR_LEASE_EXPIRED'],
+  ])('has under version %i the code %s', async (version, code) => {
+    const machine = new Machine(version);
+    machine[way]('a');
+    for (let losses = 0; losses < 10; losses++) {
+      machine.take('workOn');
+      machine.passLeaseTime(1_000);
+    }
+    // What version 8 has stored stays as it is.
+    await machine.restoreAs(9);
+    expect(machine.state.query(['job', 'a'])).toMatchObject({ state: 'failed', failure: ['fail', { code }] });
   });
 });
 

@@ -206,6 +206,91 @@ export const contract: Record<string, (shop: Shop) => Promise<void>> = {
     expect(undone).toEqual(begun);
   },
 
+  async 'a scope that times out is undone before its fallback, and a final one outlasts a cancellation'(
+    shop,
+  ) {
+    const log: string[] = [];
+    const order = defineWorkflow({
+      steps: {
+        charge: {
+          interruptible: true,
+          async run({ signal }, card: string) {
+            log.push(`+${card}`);
+            if (card === 'visa') await pause(shop.cluster.clock, dayMs, signal);
+            return card.length;
+          },
+          undo: (_, card: string) => void log.push(`-${card}`),
+        },
+      },
+      async run({ scope, steps, waitFor }) {
+        await scope(() => steps.charge('deposit'));
+        const paying = scope(() => steps.charge('visa'), { timeoutMs: 300 }).catch((error) => {
+          if (error.code !== 'ERR_ASK_TIMEOUT') throw error;
+          return scope(() => steps.charge('amex'), { final: true });
+        });
+        expectTypeOf(paying).toEqualTypeOf<Promise<number>>();
+        await waitFor(`receipt ${await paying}`);
+      },
+    });
+    const first = await shop.open(order);
+    await first.at('o').start();
+    await shop.until(() => first.get('o'), { waitingFor: ['notice receipt 4'] });
+    await first.close();
+    const orders = await shop.open(order);
+    await orders.at('o').cancel();
+    await expect(orders.at('o').result()).rejects.toMatchObject(code('ERR_ABORTED'));
+    expect(log).toEqual(['+deposit', '+visa', '-visa', '+amex', '-deposit']);
+  },
+
+  async 'each append is a round, except a repeated one with a key, and a history and a watch follow the run'(
+    shop,
+  ) {
+    const chat = defineWorkflow({
+      async run({ waitForRound }) {
+        const texts: string[] = [];
+        while (texts.at(-1) !== 'bye') texts.push(await waitForRound<string>('message', texts.length));
+        return texts;
+      },
+    });
+    const [chats, client] = [await shop.open(chat), await shop.open(chat, { work: false })];
+    await chats.at('ann').start();
+    const events = all(client.history('ann', { follow: true }));
+    const say = (runs: typeof chats, text: string, idempotencyKey?: string) =>
+      runs.at('ann', { ...patient, idempotencyKey }).append('message', text);
+    expect((await Promise.all([say(chats, 'hi'), say(client, 'hi')])).sort()).toEqual([0, 1]);
+    expect([await say(chats, 'tea?', 'k1'), await say(client, 'tea?', 'k1')]).toEqual([2, 2]);
+    for await (const info of client.watch('ann')) {
+      if (info?.waitingFor.includes('notice message #3')) await say(chats, 'bye', 'k2');
+      if (info?.status === 'completed') break;
+    }
+    expect(await say(client, 'bye', 'k2')).toBe(3);
+    await expect(say(client, 'late')).rejects.toMatchObject(code('ERR_CONFLICT'));
+    const texts = ['hi', 'hi', 'tea?', 'bye'];
+    expect((await events).map(({ value }) => value)).toEqual([undefined, ...texts, texts]);
+  },
+
+  async 'a schedule starts runs, and a run starts another again after its removal, with new keys'(shop) {
+    const report = defineWorkflow({
+      steps: { key: ({ key }) => key },
+      async run({ id, steps, call }, day: Date): Promise<string> {
+        if (id !== 'copy') await call<WorkflowDefinition<Date>>(shop.name, 'copy').start(day);
+        return steps.key();
+      },
+    });
+    const [client, reports] = [await shop.open(report, { work: false }), await shop.open(report)];
+    await client.schedule('often', new Date(7), { ...patient, everyMs: 1_000 });
+    const keys = new Set<unknown>();
+    for (const _ of ['first', 'second']) {
+      await shop.until(() => reports.get('copy'), { status: 'completed' });
+      keys.add(await reports.at('copy').result());
+      await reports.at('copy').remove();
+    }
+    expect([await reports.unschedule('often', patient), keys.size]).toEqual([true, 2]);
+    const [{ id } = { id: '' }] = await all(reports.list('often'));
+    expect(id).toMatch(/^often@\d+$/);
+    expect((await all(reports.history(id)))[0]?.value).toEqual(new Date(7));
+  },
+
   async 'a child gives its result, and is cancelled if it loses a race or its parent is removed'(shop) {
     const parcel = defineWorkflow({
       run: async ({ sleep }, ms: number) => sleep(ms).then(() => 'x'.repeat(2_000)),

@@ -11,6 +11,8 @@ import { expect, test } from 'vitest';
 import { isInCi } from '../../../core/test/ci-sample.ts';
 import { Children } from '../processes/child.ts';
 import { booking, helper, ran } from '../stored-data/booking.mjs';
+import { subscriptionOf, ran as undone } from '../stored-data/subscription.mjs';
+import { all } from './contract.ts';
 
 const patient = { timeoutMs: 60_000 };
 
@@ -73,6 +75,39 @@ test('the stored runs of format 1 continue without repeating a step', async ({ o
     if (status === 'waiting') await helpers.at(id, patient).notify('done', 'helped');
   expect(await bookings.at('completes').result()).toEqual([{ to: 'Åre', on: new Date(5) }, 7n, 'helped']);
   expect(ran).toEqual(['undo']);
+});
+
+test('the stored runs with scopes, rounds and full errors continue, and so does a schedule', async ({
+  onTestFinished,
+}) => {
+  const storage = { directory: new Children(onTestFinished).folder };
+  cpSync(join(import.meta.dirname, '../stored-data/scoped-runs'), storage.directory, { recursive: true });
+  await using cluster = await Cluster.start({ storage, stateMachines: { subscription: workflowActorUrl } });
+  await using runs = await Workflows.open(cluster, 'subscription', subscriptionOf(3), patient);
+  expect(await all(runs.check('', patient))).toEqual([]);
+  expect(await runs.get('completes', patient)).toMatchObject({ undoErrors: [{ message: 'no refund' }] });
+  expect(await runs.at('completes', patient).append('message', 'bye')).toBe(1);
+  expect(await runs.at('completes', patient).result()).toEqual({
+    late: 'ERR_ASK_TIMEOUT',
+    rounds: [7n, undefined, 'bye'],
+    error: ['NonRetryableError', 402, 'no funds', expect.stringContaining('bank.js')],
+  });
+  await runs.at('is cancelled', patient).cancel();
+  await expect(runs.at('is cancelled', patient).result()).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+  expect(undone).toEqual(['-february']);
+  await expect
+    .poll(async () => (await all(runs.list('often@', patient)))[1]?.result, { timeout: patient.timeoutMs })
+    .toEqual({ since: new Date(7), version: 2 });
+});
+
+test("scopes leave the app's own rejections and contexts alone, and no early rejection of theirs is unhandled", async () => {
+  const { stdout } = await promisify(execFile)(process.execPath, [join(import.meta.dirname, 'host-app.mjs')]);
+  expect(JSON.parse(stdout)).toEqual({
+    log: ['+kept', '+undone', '-undone'],
+    unhandled: ['of a step', 'of the app'],
+    strayContexts: 0,
+    lostRejections: 0,
+  });
 });
 
 test('200 runs end within 30 s of the last of eight quick kills', async ({ annotate, onTestFinished }) => {

@@ -7,10 +7,11 @@ import { codeOf } from '../../src/workflows/workflow-code.ts';
 import { range } from '../contract/steps.ts';
 
 const steps = { book: { run: () => undefined, undo: () => undefined } };
-type Part = (flow: Flow<typeof steps>) => Promise<unknown>;
+type Booking = Flow<typeof steps>;
+type Part = (flow: Booking) => Promise<unknown>;
 
 /** Each returns with a wait, an undo and a timeout left over, or else is undone. */
-const part = ({ scope, steps, waitFor }: Flow<typeof steps>, at: number) =>
+const part = ({ scope, steps, waitFor }: Booking, at: number) =>
   scope(
     async () => {
       await Promise.race([steps.book(), waitFor('stop')]);

@@ -9,9 +9,12 @@ export const stateMachines = { ...serviceStateMachines, stock, order: runActor, 
 
 export async function simulateShop(
   play: (shop: Shop<WorkloadCluster>) => Promise<void>,
-  options: { seed?: number; faults?: boolean; nodes?: number } = {},
+  options: { seed?: number; faults?: boolean; nodes?: number; virtualMsMax?: number } = {},
 ): Promise<void> {
   await simulateCluster({ algorithm: 'raft', seed: 1, faults: false, ...options, stateMachines }, (cluster) =>
     play(new Shop([cluster], 'order', runActor)),
   );
 }
+
+/** The cheapest cluster, for the cases in which no node fails. */
+export const onOneNode: typeof simulateShop = (play, options) => simulateShop(play, { nodes: 1, ...options });

@@ -3,7 +3,7 @@
 import { defineWorkflow, type Flow, type StepContext } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { all } from './contract.ts';
-import { simulateShop } from './shop.ts';
+import { onOneNode } from './shop.ts';
 
 function newBank() {
   const log: string[] = [];
@@ -26,8 +26,6 @@ defineWorkflow({
   steps: { charge: { run: (_, cents: number) => ({ cents }), undo: (_, receipt: object) => receipt } },
   run: () => undefined,
 });
-
-const onOneNode: typeof simulateShop = (play) => simulateShop(play, { nodes: 1 });
 
 test.each([
   ['throws before a recorded', false, () => Promise.reject(new Error('no currency'))],
