@@ -1,6 +1,4 @@
-/** The member of the smallest pool. */
-import { defineActor, methods } from 'quorate/core';
-
-export default defineActor(() => ({
-  receive: methods({ sum: (numbers: Float64Array) => numbers.reduce((a, b) => a + b, 0) }),
-}));
+/** The functions of the smallest pool. */
+export function sum(numbers: Float64Array): number {
+  return numbers.reduce((a, b) => a + b, 0);
+}

@@ -12,12 +12,13 @@ test('each library is measured in each operation that it has, and the others say
   const rows = result?.rows ?? [];
   const unsupported = rows.flatMap((row) => ('unsupported' in row ? `${row.system} ${row.operation}` : []));
   expect(unsupported).toEqual(['comlink tell', 'piscina tell', 'piscina spawn']);
-  expect(rows.filter((row) => 'rounds' in row && row.throughputPerSecond > 0)).toHaveLength(21);
+  expect(rows.filter((row) => 'rounds' in row && row.throughputPerSecond > 0)).toHaveLength(31);
   const busy = rows.flatMap((row) => (row.operation === 'pool-1ms' && 'rounds' in row ? row : []));
   // Two threads cannot finish more than 2,000 tasks of 1 ms in a second.
   const throughputPerSecond = expect.toSatisfy((rate: number) => rate <= 2_000);
   expect(busy).toMatchObject(['Quorate', 'piscina'].map((system) => ({ system, throughputPerSecond })));
   expect(stdout).toContain('pool-empty: empty tasks on 2 threads, 32 outstanding');
+  for (const name of ['gzip', 'json', 'sha256', 'image', 'first']) expect(stdout).toContain(`pool-${name}: `);
   for (const phase of [result?.sizes.cold, result?.sizes.warm])
     expect(phase?.filter((row) => 'rounds' in row && row.throughputPerSecond > 0)).toHaveLength(12);
   expect(stdout).toMatch(/move-32MiB(\D+[\d,.]+){4}/);

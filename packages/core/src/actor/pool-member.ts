@@ -10,8 +10,8 @@ import type { AskExchange } from './ask-exchange.ts';
 import type { Mailbox } from './mailbox.ts';
 import type { RestartPolicy } from './supervision.ts';
 
-/** Whether a member of a pool is started with the pool, or again with its node. */
-export type Membership = 'founding' | 'returning';
+/** Whether a member is started with its pool, again with its node, or as the sole actor of a thread that its pool owns. */
+export type Membership = 'founding' | 'returning' | 'sole';
 
 /** It rides out an outage of about a minute. Bad messages do not count towards it. */
 export const memberPolicy: RestartPolicy = { max: 60, withinMs: 10_000 };
@@ -43,7 +43,8 @@ interface PendingFailure {
 export class PoolMember {
   /** Whether {@link memberPolicy} applies, because the pool has no policy of its own. */
   readonly hasDefaultPolicy: boolean;
-  /** Whether the app is waiting for its first start, and should get an error of the factory at once. */
+  readonly isSole: boolean;
+  /** Whether an error of the factory ends it at once, because the app waits for its first start or replaces its thread. */
   isFounding: boolean;
   /** Set while it takes no more messages because one has thrown, and finishes the others. */
   pendingFailure: PendingFailure | undefined;
@@ -58,6 +59,12 @@ export class PoolMember {
     this.#hasPool = membership !== undefined;
     this.hasDefaultPolicy = this.#hasPool && parts.cell.options.restart === undefined;
     this.isFounding = this.hasDefaultPolicy && membership === 'founding';
+    this.isSole = membership === 'sole';
+  }
+
+  /** Must be called whenever the factory is about to run. */
+  starting(): void {
+    if (this.isSole) this.isFounding = true;
   }
 
   /** Must be called whenever the factory has succeeded. */

@@ -38,10 +38,12 @@ turns in each round, after a warm-up as long as three rounds.
 
 ${difference}
 
-Then a pool of actors and piscina run empty tasks and tasks of 1 ms. Each pool
-has --threads threads, and gives each thread one task at a time. They also copy
-and move from 16 bytes to 32 MiB: cold, which is the first --duration of a new
-pool with a new caller, and warm.
+Then startPool and piscina run empty tasks, tasks of 1 ms, and real work: gzip,
+JSON, SHA-256 and an image. Each pool has --threads threads, and gives each
+thread one task at a time. They also copy and move from 16 bytes to 32 MiB:
+cold, which is the first --duration of a new pool with a new caller, and warm.
+Last, new processes import each library and wait for a default pool's first
+answer.
 
 With --durable, it measures bids on auctions on three Raft nodes instead: 1,000
 durable actors against a hand-written state machine, and --actors against 1,000.

@@ -1,5 +1,8 @@
 /** Measures a pool of core actors beside piscina. */
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { type Clock, messageOf, startThread } from '@quorate/core';
 import { withStarted } from '../../platform/cleanup.ts';
 import type { OnProgress } from '../../platform/progress.ts';
@@ -9,6 +12,7 @@ import { DeliveryError, type Operation } from './operations.ts';
 import { type ActorConditions, type ActorRow, type Round, rowsOfOperation, type SizeRows } from './result.ts';
 import { sizeOperation, sizes } from './sizes.ts';
 import { type TaskPool, withPool } from './task-pools.ts';
+import { workOperations } from './work-operations.ts';
 
 /** Enough that the queue is never empty, and few enough that it drains soon after the end of a round. */
 const tasksPerThread = 16;
@@ -23,6 +27,7 @@ export async function measurePools(
   const operations = [
     poolOperation('pool-empty', 'empty tasks', 0, threads),
     poolOperation('pool-1ms', 'tasks of 1 ms', 1, threads),
+    ...workOperations(threads),
     ...sizes.map((size) => sizeOperation(size, threads)),
   ];
   const rows = await withPool.Quorate(threads, (ours) =>
@@ -34,7 +39,20 @@ export async function measurePools(
   );
   const warm = rows.filter(({ operation }) => sizes.some(({ name }) => name === operation));
   const cold = await measureCold(threads, conditions, (done, note) => onProgress((1 + done) / 2, note));
-  return { rows: rows.filter((row) => !warm.includes(row)), sizes: { cold, warm } };
+  const first = await measureFirstAnswer(conditions);
+  return { rows: [...rows.filter((row) => !warm.includes(row)), ...first], sizes: { cold, warm } };
+}
+
+/** A new thread would inherit the compiled code of this one, so each round has a new process. */
+async function measureFirstAnswer({ rounds }: ActorConditions): Promise<ActorRow[]> {
+  const program = fileURLToPath(new URL('./first-answer.js', import.meta.url));
+  const series = ['Quorate', 'piscina'].map((system) => ({ system, rounds: [] as Round[] }));
+  for (let round = 0; round < rounds; round++)
+    for (const one of rotated(series, round)) {
+      const { stdout } = await promisify(execFile)(process.execPath, [program, one.system]);
+      one.rounds.push({ operations: 1, perSecond: 1_000 / Number(stdout) });
+    }
+  return rowsOfOperation({ name: 'pool-first', meaning: 'from the import to the first answer' }, series);
 }
 
 async function measureCold(

@@ -1,5 +1,6 @@
 /** The task that every pool runs. */
 import { systemClock } from '@quorate/core';
+import { works } from './works.ts';
 
 export interface PoolTask {
   readonly sequence: number;
@@ -8,12 +9,14 @@ export interface PoolTask {
   readonly bytes?: Uint8Array;
   /** Whether the bytes are moved in both directions, instead of being copied. */
   readonly isMoved?: boolean;
+  readonly work?: keyof typeof works;
 }
 
 export type PoolReply = number | Uint8Array;
 
-/** Returns the task's bytes or else its number, so that the caller can check that the reply is its own. */
-export function runTask({ sequence, busyMs, bytes }: PoolTask): PoolReply {
+/** Returns the result of the work, the task's bytes or else its number, so that the caller can check the reply. */
+export function runTask({ sequence, busyMs, bytes, work }: PoolTask): PoolReply {
+  if (work !== undefined) return works[work](bytes as Uint8Array);
   if (busyMs > 0) for (const untilMs = systemClock.nowMs() + busyMs; systemClock.nowMs() < untilMs; );
   return bytes ?? sequence;
 }

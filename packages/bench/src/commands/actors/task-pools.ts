@@ -1,8 +1,9 @@
-/** A pool of core actors and one of piscina. Both have the same number of threads, and give each one task at a time. */
-import { ActorSystem, transfer } from '@quorate/core';
+/** A pool from `startPool` and one of piscina. Both have the same number of threads, and give each one task at a time. */
+import { startPool, transfer } from '@quorate/core';
 import { Piscina } from 'piscina';
 import { withStarted } from '../../platform/cleanup.ts';
 import { answerMsMax } from './library.ts';
+import type * as member from './pool-member.ts';
 import type { PoolReply, PoolTask } from './pool-task.ts';
 
 export interface TaskPool {
@@ -14,24 +15,19 @@ export interface TaskPool {
 export const withPool = { Quorate: withQuorate, piscina: withPiscina };
 
 function withQuorate<T>(threads: number, work: (pool: TaskPool) => Promise<T>): Promise<T> {
-  const nodes = Array.from({ length: threads }, (_, at) => `n${at}`);
+  const url = new URL('./pool-member.js', import.meta.url);
   const inTime = { timeoutMs: answerMsMax };
   return withStarted(
-    ActorSystem.start({ nodes }),
-    (system) => system.stop(),
-    async (system) => {
-      const pool = await system.pool<PoolTask, PoolReply>(
-        'pool',
-        new URL('./pool-member.js', import.meta.url),
-      );
-      return work({
+    startPool<typeof member>(url, { threadsMin: threads, threadsMax: threads }),
+    (pool) => pool.stop(),
+    (pool) =>
+      work({
         name: 'Quorate',
         run(task) {
           if (task.isMoved && task.bytes) transfer(task.bytes);
           return pool.ask(task, inTime);
         },
-      });
-    },
+      }),
   );
 }
 
