@@ -4,6 +4,7 @@ import type { WorkloadCluster } from '@quorate/simulation';
 import runActor from '../../../src/workflows/actor.ts';
 import type { Entry, RunState } from '../../../src/workflows/run-format.ts';
 import { eventOf } from '../../../src/workflows/run-info.ts';
+import type { RunActors } from '../../../src/workflows/run-reader.ts';
 import { range } from '../../contract/steps.ts';
 import { all, stock } from '../contract.ts';
 import { openStarters, order, type Receipt, type Starter } from './customer.ts';
@@ -33,7 +34,8 @@ export async function play(cluster: WorkloadCluster): Promise<EndedRun[]> {
   using outside = new Outside();
   const starters = await openStarters(cluster);
   const [{ runs }] = starters;
-  const actors = await DurableActors.open(cluster, 'order', runActor);
+  // The compiler takes the package's types from the build, and those of the actor from the sources.
+  const actors = (await DurableActors.open(cluster, 'order', runActor as never)) as object as RunActors;
   const shelves = await DurableActors.open(cluster, 'stock', stock);
   const workers = new Workers(cluster, outside);
 
