@@ -54,6 +54,11 @@ test('each change of a released shape is rejected, and is not recorded', () => {
     'services.table heldBack:': [`${services}/state/services-state.ts`, 'heldBack: (key', 'held: (key'],
     'services.version 8:': [`${services}/format/versions.ts`, 'nextSuspect: 7', 'nextSuspect: 8'],
     'actors.mail [': [`${services}/actors/message.ts`, /type MessageRow = readonly \[/, '$&hops: number,'],
+    'actors.tally.actors {': [
+      `${services}/actors/replicated/pages/tree-actors.ts`,
+      /\bwithTimers\b/g,
+      'timed',
+    ],
     'cluster.identity {': [
       `${consensus}/cluster/membership/cluster-directory.ts`,
       'groups: number',
