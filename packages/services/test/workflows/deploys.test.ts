@@ -108,23 +108,34 @@ test('a run whose undo a deploy has removed continues, and check() and undoError
     );
   }));
 
-test('code that no longer fails does not complete a run whose refund was in flight', () =>
-  onOneNode(async (shop) => {
-    const { runs, definition, log } = await startTrip(shop, async ({ steps }) => {
-      await steps.book('hotel', 0, 5_000);
-      throw new Error('too expensive');
-    });
-    await shop.sleep(1_000);
-    await runs.close({ drainMs: 0 });
-    const { steps } = newAgency(shop);
-    const lenient = await shop.open(
-      defineWorkflow({ steps, run: (flow) => flow.steps.book('hotel', 0, 5_000) }),
-    );
-    await shop.until(() => lenient.get('a'), { problem: expect.stringContaining('undo of step book #1') });
-    await lenient.close();
-    await expect((await shop.open(definition)).at('a').result()).rejects.toThrow('too expensive');
-    expect(log.at(-1)).toBe('-hotel');
-  }));
+test.each(['charge', 'note'] as const)(
+  'code that no longer fails does not complete a run whose refund was in flight: %s',
+  (step) =>
+    onOneNode(async (shop) => {
+      let refunds = 0;
+      const refund = () => shop.sleep(5_000).then(() => refunds++);
+      const releaseThat = (fails: boolean) =>
+        defineWorkflow({
+          steps: { charge: { run: () => undefined, undo: refund }, note: () => undefined, refund },
+          async run({ steps, undo }) {
+            await steps[step]();
+            if (step === 'note') undo(steps.refund);
+            if (fails) throw new Error('too expensive');
+          },
+        });
+      const strict = await shop.open(releaseThat(true));
+      await strict.at('a').start();
+      await shop.sleep(1_000);
+      await strict.close({ drainMs: 0 });
+      const lenient = await shop.open(releaseThat(false));
+      await shop.until(() => lenient.get('a'), {
+        problem: expect.stringMatching(/undo of step|step refund/),
+      });
+      await lenient.close();
+      await expect((await shop.open(releaseThat(true))).at('a').result()).rejects.toThrow('too expensive');
+      expect(refunds).toBe(2);
+    }),
+);
 
 test('after an outage, sleepUntil ends at its time, and sleep lasts as long as ever', () =>
   onOneNode(async (shop) => {
