@@ -160,6 +160,23 @@ test("a build names the features of the app's compiler that it lacks, where the 
   expect((await build({ folder: 'tasks' })).warnings).toEqual(warnings.slice(0, 2));
 });
 
+test('a build finds import.meta.env in other spellings, after regular expressions, and after a long string', async () => {
+  const app = roomApp();
+  const uses = {
+    cast: 'export const host = (import.meta as any).env.HOST;',
+    destructured: 'export const { url, env } = import.meta;',
+    generated: `export const wasm = "${'A'.repeat(12_000_000)}", host = import.meta.env.HOST;`,
+    quote: "export const quote = /['`]/, host = import.meta.env.HOST, empty = ``;",
+    slashes: String.raw`export const isUrl = /^https?:\/\//.test(import.meta.env.HOST);`,
+    star: String.raw`export const end = () => /\/*$/, host = import.meta.env.HOST; /** The end. */`,
+  };
+  for (const [name, code] of Object.entries(uses)) app.write(`tasks/${name}.ts`, code);
+  app.write('tasks/other.ts', 'export const { env } = import.meta.url as any, pattern = /import.meta.env/;');
+  expect((await builderOf(app).build({ folder: 'tasks' })).warnings.toSorted()).toEqual(
+    Object.keys(uses).map((name) => expect.stringContaining(`tasks/${name}.ts:1: import.meta.env is`)),
+  );
+});
+
 test("a function's text runs elsewhere, and names, texts and stacks are those of the sources", async () => {
   const app = roomApp();
   app.write('lib/user.mjs', 'export class User { static guest() { return new User(); } }');

@@ -13,14 +13,30 @@ const relativeUrl =
   /\b(?:new URL|taskUrl(?:<[^;\n]*?>)?)\(\s*['"`]([^'"`$:\n]+)['"`]\s*,\s*(?:import\.meta\.url|__filename)/g;
 const namedRequire = /\b(\w+)\s*=\s*(?:\w+\.)?createRequire\(/g;
 const callWithText = /\b(createRequire\([^()]*\)|\w+)\(\s*['"`]([^'"`$\n]+)['"`]\s*\)/g;
-const commentOrText = /\/\*[\s\S]*?\*\/|\/\/.*|(['"])(?:\\.|(?!\1)[^\\\n])*\1|`(?:\\[\s\S]|[^\\`])*`/g;
+/**
+ * Each pattern takes a run of ordinary characters in one step. Otherwise a generated file with a string of some megabytes
+ * would overflow the stack of the matcher.
+ */
+const commentOrText = new RegExp(
+  [
+    /\/\*[\s\S]*?\*\/|\/\/.*/,
+    /'[^'\\\n]*(?:\\.[^'\\\n]*)*'/,
+    /"[^"\\\n]*(?:\\.[^"\\\n]*)*"/,
+    /`[^`\\]*(?:\\[\s\S][^`\\]*)*`/,
+    // Where no division can stand, a slash begins a regular expression, which may contain quotes and slashes.
+    /\/(?<=(?:[=(,:;!&|?[{]|=>|\breturn)\s*\/)(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/[\\\n])+\//,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'g',
+);
 
 const features = [
   {
-    use: /\bimport\.meta\.env\b/,
+    use: useOfMeta('env'),
     line: 'import.meta.env is undefined in the build: read process.env, and set the variable where the server runs',
   },
-  { use: /\bimport\.meta\.glob\b/, line: 'import.meta.glob is undefined in the build: import each file' },
+  { use: useOfMeta('glob'), line: 'import.meta.glob is undefined in the build: import each file' },
 ];
 const decoratorMetadata = {
   use: /(?<![^\s(,{;])@[A-Za-z_$]/,
@@ -59,14 +75,24 @@ export function leftOutBy(source: string, modules: readonly string[], external: 
 /** Warns of the first use of each feature that esbuild lacks. */
 export function featuresMissedBy(source: string, { emitsDecoratorMetadata }: Tsconfig): string[] {
   if (!sourceExtension.test(source) || !isFile(source)) return [];
+  const whole = readFileSync(source, 'utf8');
+  const missed = [...features, ...(emitsDecoratorMetadata ? [decoratorMetadata] : [])];
+  if (!missed.some(({ use }) => use.test(whole))) return [];
   // Of comments and strings, only the line ends and the expressions of templates remain.
-  const code = readFileSync(source, 'utf8').replace(commentOrText, (text) =>
+  const code = whole.replace(commentOrText, (text) =>
     (text.match(text.startsWith('`') ? /\$\{[^}]*\}|\n/g : /\n/g) ?? [' ']).join(''),
   );
-  return [...features, ...(emitsDecoratorMetadata ? [decoratorMetadata] : [])].flatMap(({ use, line }) => {
+  return missed.flatMap(({ use, line }) => {
     const index = code.search(use);
     return index < 0 ? [] : `${placeOf(source, code, index)}: ${line}`;
   });
+}
+
+/** Matches a property of `import.meta`, also after a cast or where it is destructured. */
+function useOfMeta(name: string): RegExp {
+  const property = String.raw`(?:\s+as\s[^()]*\))?\s*\??\.${name}\b`;
+  const destructured = String.raw`(?<=[{,]\s*${name}\b[^{}]*\}\s*=\s*import\.meta)(?!\s*\??\.)`;
+  return new RegExp(String.raw`\bimport\.meta(?:${property}|${destructured})`);
 }
 
 function placeOf(source: string, text: string, index: number): string {
