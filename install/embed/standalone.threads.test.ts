@@ -91,13 +91,14 @@ test('the output of a pnpm workspace runs after it was copied and the project de
 
 test('the build reports each package that only the project has', async () => {
   const app = emptyApp();
-  const output = new App(join(app.folder, 'out'));
+  const output = new App(join(app.folder, '.next/standalone'));
   const dual = { exports: { import: './index.mjs', require: './index.js' } };
   const names = ['absent', 'empty', 'escaping', 'older', 'required', 'whole'];
   for (const name of names) addPackage(app, `node_modules/${name}`, name, '2.0.0');
   addPackage(app, 'node_modules/quorate', 'quorate', '0.7.0');
   output.write('node_modules/empty/package.json', { name: 'empty', version: '2.0.0' });
-  link(app, 'out/node_modules/escaping', 'node_modules/escaping');
+  link(app, '.next/standalone/node_modules/escaping', 'node_modules/escaping');
+  link(app, '.next/node_modules/whole-24a7', 'node_modules/whole');
   addPackage(output, 'node_modules/older', 'older', '1.0.0');
   addPackage(output, 'node_modules/required', 'required', '2.0.0', dual);
   // A tracer copies only the entry point that the server uses.
@@ -108,7 +109,7 @@ test('the build reports each package that only the project has', async () => {
   const build = builderOf(app);
 
   const unresolved = `does not resolve inside ${output.folder}: .* Import`;
-  expect((await build('out', ...names, 'unused')).toSorted()).toEqual(
+  expect((await build('.next/standalone', ...names, 'unused')).toSorted()).toEqual(
     [
       `the external package absent ${unresolved} it in the server, for example by listing the task`,
       `the external package empty ${unresolved}`,

@@ -1,7 +1,7 @@
 /** Makes Quorate and the external packages resolve from the output, and reports those that do not. */
 import { lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { messageOf } from '@quorate/core';
 import type { ImportKind, Metafile, Plugin } from 'esbuild';
 import { bundle, packageNameOf } from './bundler.ts';
@@ -94,7 +94,9 @@ function cureFor(what: string): string {
 function ownFoldersOf(out: string): string[] {
   const shared = ancestorsOf(process.cwd());
   const folders = ancestorsOf(out).filter((folder) => !shared.includes(folder));
+  // Turbopack keeps links to the project's packages in `.next/node_modules`, which is not copied with `.next/standalone`.
   const hasPackages = (folder: string) =>
+    basename(folder) !== '.next' &&
     lstatSync(join(folder, 'node_modules'), { throwIfNoEntry: false })?.isDirectory();
   return folders.slice(0, folders.findLastIndex(hasPackages) + 1);
 }
