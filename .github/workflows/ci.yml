@@ -83,7 +83,7 @@ jobs:
         command: ['.ci/run nightly', 'npm run verify', 'npm run test:network', 'npm run soak']
         include:
           - { command: 'npm run test:etcd -- packages/bench', packages: etcd-server }
-          - { command: 'npm run test:install', packages: postgresql }
+          - { command: 'npm run test:install', packages: postgresql etcd-server etcd-client }
           - { command: 'npm run test:redis', packages: redis-server }
           - { command: 'npm run test:nats', packages: nats-server }
           - { command: 'npm run test:deploy', packages: prometheus }
