@@ -50,13 +50,21 @@ test('vitest runs the tests without configuration', async () => {
 
 test('vitest tests a route that uses embed, and sees an edit that the build lacks', async () => {
   const app = newApp('vitest-embed');
-  await install(app, 'vitest@4 esbuild');
+  await install(app, 'vitest@4 esbuild tsx@4');
   copyFromManual(app, 'actors/till.ts', 'payments.ts', 'payments.test.ts');
   const vitest = () => app.run('npx', '--no', '--', 'vitest', 'run', '--testTimeout=60000');
   expect((await vitest()).stdout).toContain('1 passed');
   await app.run('npx', '--no', '--', 'quorate', 'build');
   app.write('actors/till.ts', pageFiles().get('actors/till.ts')?.replace('+=', '-=') ?? '');
   await expect(vitest()).rejects.toThrow('-750');
+
+  // Node's runner does not set NODE_ENV, and the route must not open the real data there either.
+  app.write(
+    'payments.check.mts',
+    `import { quorate } from './payments'; await quorate.open(); await quorate.close();`,
+  );
+  await app.run('node', '--import=tsx', '--test', 'payments.check.mts');
+  expect(existsSync(join(app.folder, 'data'))).toBe(false);
 });
 
 describe('Jest', () => {

@@ -152,6 +152,17 @@ test('a deployed server that a test starts runs its build', async () => {
   expect([...buildsIn(app), ...buildsIn(output)]).toEqual(['.quorate']);
 });
 
+test('a test that can neither build nor find a build says why it cannot build', async () => {
+  const workspace = emptyApp();
+  installQuorate(workspace);
+  const web = new App(join(workspace.folder, 'apps/web'));
+  web.write('actors/mail.mjs', task(`'sources'`));
+  await expect(inProcess(workspace, inTests, runMail())).rejects.toThrow(
+    /no folder .*actors: run the tests in the app's directory.*there is no build/,
+  );
+  await expect(inProcess(web, inTests, runMail())).rejects.toThrow('npm install --save-dev esbuild');
+});
+
 test('a build of 0.7.0 loads, and the next build replaces it', async () => {
   const app = mailApp();
   const files = JSON.parse(readFileSync(join(import.meta.dirname, 'build-0.7.0.json'), 'utf8'));

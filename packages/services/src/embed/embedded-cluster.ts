@@ -10,7 +10,7 @@ import { type EmbeddedApp, moduleKinds, type Settings } from './embed-options.ts
 import { endIdleConnections } from './idle-connections.ts';
 import { RunningApp } from './running-app.ts';
 import { TemporaryDirectory } from './storage.ts';
-import { buildForTests, canBuildForTests } from './test-builds.ts';
+import { modulesForTests } from './test-builds.ts';
 import { succeedOlderThreads } from './thread-succession.ts';
 
 /** A reload delays a request, so a longer task is aborted and runs again with the new code. */
@@ -128,7 +128,7 @@ export class EmbeddedCluster {
 
   async #modulesFor({ reload, isTest, build }: Settings): Promise<BuiltModules> {
     if (reload) return this.#builds.current(build, warnOnce);
-    return isTest && canBuildForTests(build.folder) ? buildForTests(build) : BuiltModules.find(build.folder);
+    return isTest ? modulesForTests(build) : BuiltModules.find(build.folder);
   }
 
   async #stop(drainMs: number | undefined): Promise<void> {
