@@ -251,8 +251,13 @@ function takeReport(run: Run, report: NonNullable<Report>): void {
   }
   if (report.needless !== undefined) {
     for (const alarm of report.needless) run.collections.due.delete(alarm);
+    state.hasDroppedAlarms = true;
     armDue(run);
   }
+  // A rollback can take back the end of a scope. An alarm has not gone off if the code has seen the whole history.
+  if (report.seen === state.length)
+    for (const [atMs, key] of report.needed ?? [])
+      if (!run.collections.due.has([atMs, key])) setAlarm(run, key, atMs);
   update(run, { status: 'waiting', problem: '', waitingFor: report.waitingFor });
   if (report.seen < state.length) wake(run);
 }

@@ -12,7 +12,7 @@ export type RunTerms = Pick<RunState, 'runId' | 'version' | 'isForced' | 'cancel
 type Answer = Extract<Entry, { kind: 'asked' | 'settled' }>;
 
 const shownWaitsMax = 20;
-const needlessAlarmsMax = 100;
+const reportedAlarmsMax = 100;
 /** About what the code and its promises keep for an entry, beside its value. */
 const entryBytes = 256;
 const foreignAwait = 'something that is not from its flow: do that in a step';
@@ -112,7 +112,15 @@ export class Execution implements ProgramHost {
       this.#alarms.delete(key);
     }
     this.wishes.staleSleeps.clear();
-    return needless.slice(-needlessAlarmsMax);
+    return needless.slice(-reportedAlarmsMax);
+  }
+
+  /** The alarms of the sleeps that the code waits for. Any beyond the limit follow when earlier ones have ended. */
+  get neededAlarms(): Alarm[] {
+    const needed: Alarm[] = [];
+    for (const [key, atMs] of this.#alarms)
+      if (this.wishes.get(key) !== undefined && needed.push([atMs, key]) === reportedAlarmsMax) break;
+    return needed;
   }
 
   /** The code gets one entry at a time, and runs until it waits again. So every replay sees the same order. */

@@ -117,6 +117,8 @@ export interface RunState {
   taken?: number;
   /** Set if the version of the latest worker is too low for the run. */
   isAhead?: true;
+  /** Set once the alarm of a sleep has been removed, which other code may turn out to need. */
+  hasDroppedAlarms?: true;
   /** The undos of scopes that have failed so far, until `end` has them. */
   undoErrors?: readonly Failure[];
   /** The key of the undo at which the run is stuck, and that of the one which an operator has given up. */
@@ -137,6 +139,7 @@ export type Report =
       readonly seen: number;
       readonly waitingFor: readonly string[];
       readonly needless?: readonly Alarm[];
+      readonly needed?: readonly Alarm[];
     })
   | (Progress & { readonly problem: string; readonly stuckUndo?: string })
   | null;

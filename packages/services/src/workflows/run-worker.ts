@@ -157,6 +157,7 @@ export class RunWorker implements TurnParts {
       seen: execution.wishes.hasFresh ? 0 : execution.seen,
       waitingFor: execution.waitingFor,
       ...(needless.length > 0 && { needless }),
+      ...(state.hasDroppedAlarms && { needed: execution.neededAlarms }),
       ...progressOf(execution, state),
     };
     if (!this.#isClosing) this.#cache(cached);

@@ -239,3 +239,40 @@ test('an error keeps its name, stack, properties and cause, but only from versio
     ]);
   });
 });
+
+test.each(['throws', 'returns', 'is undone'])(
+  'a scope keeps its timeout after the rollback of code in which it %s early',
+  (mistake) =>
+    onOneNode(async (shop) => {
+      const isForced = mistake === 'is undone';
+      const order = (isWrong: boolean) =>
+        defineWorkflow({
+          steps: { pack: { run: () => undefined, undo: () => undefined } },
+          async run({ scope, steps, waitFor }) {
+            const ship = async () => {
+              if (isForced) await steps.pack();
+              await waitFor('packed');
+              if (!isWrong) await waitFor('shipped');
+              else if (mistake !== 'returns') throw new Error('mistake');
+            };
+            const error = await scope(ship, { timeoutMs: dayMs }).catch((thrown) => thrown);
+            return error?.code ?? waitFor('review');
+          },
+        });
+      const first = await shop.open(order(false));
+      await first.at('a').start();
+      await shop.until(() => first.get('a'), { waitingFor: ['notice packed', 'timeout #1'] });
+      await first.close();
+      const wrong = await shop.open(order(true));
+      await wrong.at('a').notify('packed');
+      await shop.until(() => wrong.get('a'), { waitingFor: ['notice review'] });
+      await wrong.close();
+
+      const runs = await shop.open(order(false));
+      expect(await all(runs.check())).toMatchObject([{ id: 'a' }]);
+      await runs.at('a').retry({ force: isForced });
+      await shop.until(() => runs.get('a'), { waitingFor: ['notice shipped', 'timeout #1'] });
+      await shop.cluster.skip(dayMs);
+      await shop.until(() => runs.get('a'), { status: 'completed', result: 'ERR_ASK_TIMEOUT' });
+    }),
+);
