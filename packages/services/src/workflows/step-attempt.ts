@@ -40,8 +40,12 @@ export function lostAttempt(key: string, work: StepAttempt): Attempted {
   return exhausted(work, { message, code: 'ERR_LEASE_EXPIRED' }, `${message} before a retry`);
 }
 
-function exhausted({ step, isUndoing }: StepAttempt, error: Failure, problem: string): Attempted {
-  return isUndoing || step.exhausted === 'stuck' ? { ok: false, error, problem } : { ok: false, error };
+/** Whether the run is stuck if the step cannot be completed. */
+export const staysStuck = ({ step, isUndoing }: StepAttempt): boolean =>
+  isUndoing || step.exhausted === 'stuck';
+
+function exhausted(work: StepAttempt, error: Failure, problem: string): Attempted {
+  return staysStuck(work) ? { ok: false, error, problem } : { ok: false, error };
 }
 
 async function runInTime(

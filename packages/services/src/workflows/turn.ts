@@ -7,7 +7,7 @@ import type { Execution } from './execution.ts';
 import type { Entry, Event, Failure, Lease, Outcome, RunState } from './run-format.ts';
 import { patient, type RunActors, replay } from './run-reader.ts';
 import type { Appended } from './run-state.ts';
-import { type Attempted, attemptStep, lostAttempt } from './step-attempt.ts';
+import { type Attempted, attemptStep, lostAttempt, staysStuck } from './step-attempt.ts';
 import type { StepAttempt, Wish } from './wishes.ts';
 
 /** A quick turn does without a watch. */
@@ -40,7 +40,7 @@ export class Turn {
   readonly #parts: TurnParts;
   readonly #execution: Execution;
   readonly #isResumed: boolean;
-  readonly #state: Pick<RunState, 'deadly' | 'skippedUndo'>;
+  readonly #state: Pick<RunState, 'status' | 'deadly' | 'skippedUndo'>;
   /** The interruptible steps in flight. */
   readonly #interruptions = new Map<Wish, AbortController>();
   /** It aborts when the turn ends, with the reason if that is early. */
@@ -86,7 +86,7 @@ export class Turn {
           continue;
         }
         ageMsMax = confirmedForMs;
-        if (this.#mayBegin) for (const wish of execution.wishes.takeFresh()) this.#begin(wish);
+        if (this.#mayBegin) for (const wish of execution.wishes.takeFresh(this.#admits)) this.#begin(wish);
         if (this.#inFlight === 0) return 'idle';
         for (const [{ scope }, interruption] of this.#interruptions)
           if (scope.phase === 'halting') interruption.abort(stepIsUnwanted);
@@ -110,6 +110,16 @@ export class Turn {
     const isDone = this.#state.deadly !== undefined && this.#hasBegunAny;
     return !this.#parts.isClosing() && !yields && !isDone && (this.stuck ?? problem ?? end) === undefined;
   }
+
+  /**
+   * While a run is stuck at a step that kills its workers, its other branches wait. Their new steps were never in flight, so
+   * they must not be given up, and any entry of theirs would let that step run again.
+   */
+  readonly #admits = ({ scope, work, isAsked }: Wish): boolean => {
+    if (this.#state.deadly === undefined || this.#state.status !== 'stuck') return true;
+    if (work.kind !== 'step' || (work.isAnnounced && !isAsked)) return false;
+    return scope.phase === 'halting' || staysStuck(work);
+  };
 
   async #confirm(): Promise<void> {
     const askedAtMs = this.#parts.clock.nowMs();

@@ -83,9 +83,9 @@ export class Wishes {
   }
 
   /** The caller has to carry them out. */
-  takeFresh(): Wish[] {
-    const fresh = [...this.#fresh];
-    this.#fresh.clear();
+  takeFresh(isWanted: (wish: Wish) => boolean = () => true): Wish[] {
+    const fresh = [...this.#fresh].filter(isWanted);
+    for (const wish of fresh) this.#fresh.delete(wish);
     return fresh;
   }
 

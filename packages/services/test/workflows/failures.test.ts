@@ -267,6 +267,40 @@ test.each([false, true])('an undo that kills its workers is stuck until a retry 
   }, long),
 );
 
+test.each(['retry', 'cancel'] as const)(
+  'the other branches of a run that is stuck at a deadly step wait for %s',
+  (cure) =>
+    onOneNode(async (shop) => {
+      const supervisor = new Supervisor(shop);
+      let mails = 0;
+      const runs = await supervisor.start(
+        defineWorkflow({
+          steps: {
+            render: { run: supervisor.crash, exhausted: 'stuck' },
+            mail: () => mails++,
+            charge: { run: () => undefined, undo: () => undefined },
+          },
+          async run({ steps, sleep, waitFor }) {
+            const others = () => Promise.all([steps.mail(), steps.charge(), sleep(1)]);
+            await Promise.all([steps.render(), waitFor('paid').then(others)]);
+          },
+        }),
+      );
+      await shop.until(() => runs.get('a'), stuckAt('step render #1'));
+      await runs.at('a').notify('paid');
+      await shop.sleep(20_000);
+      expect([supervisor.deaths, mails, await runs.get('a')]).toMatchObject([
+        10,
+        0,
+        stuckAt('step render #1'),
+      ]);
+      supervisor.isFixed = cure === 'retry';
+      await runs.at('a')[cure]();
+      await shop.until(() => runs.get('a'), { status: cure === 'retry' ? 'completed' : 'cancelled' });
+      expect([supervisor.deaths, mails]).toEqual([10, cure === 'retry' ? 1 : 0]);
+    }, long),
+);
+
 test('a function that kills its workers is stuck until a retry, and a cancellation tries it once', () =>
   onOneNode(async (shop) => {
     const supervisor = new Supervisor(shop);
