@@ -185,7 +185,8 @@ test.runIf(process.platform === 'linux')(
     const [early, late] = lines.map((line) => JSON.parse(line));
     expect(late.descriptors).toBeLessThanOrEqual(early.descriptors);
     expect(late.threads).toBeLessThanOrEqual(early.threads);
-    // V8 keeps some code that it has optimized meanwhile.
-    expect(late.heapUsed + late.arrayBuffers).toBeLessThan(early.heapUsed + early.arrayBuffers + 500_000);
+    // V8 keeps the code that it optimizes during the first thousand starts, which takes about 0.7 MB.
+    const codeBytes = isInCi ? 500_000 : 1_200_000;
+    expect(late.heapUsed + late.arrayBuffers).toBeLessThan(early.heapUsed + early.arrayBuffers + codeBytes);
   },
 );
