@@ -60,12 +60,10 @@ function declarationsIn(statement) {
 }
 
 class ShapePrinter {
-  #program;
   #checker;
 
   /** @param {TS.Program} program */
   constructor(program) {
-    this.#program = program;
     this.#checker = program.getTypeChecker();
   }
 
@@ -160,7 +158,8 @@ class ShapePrinter {
       return `[${positions.join(', ')}]`;
     }
     const source = type.getSymbol()?.declarations?.[0]?.getSourceFile();
-    if (source && this.#program.isSourceFileDefaultLibrary(source) && type.symbol.name !== '__type') {
+    // A class of the language or of Node, such as `URL`, has members that change with their declarations.
+    if (source?.fileName.match(/\/node_modules\/(?!@quorate\/)/) && type.symbol.name !== '__type') {
       const name = type.symbol.name.replace('Readonly', '');
       if (!['Array', 'Map', 'Set'].includes(name)) return name;
       const items = checker.getTypeArguments(reference).map((item) => inner(item));
