@@ -96,7 +96,13 @@ test('an operation that outlasts a fault counts for its latency, but not for its
   meter.record('ok', 599, 601);
   meter.record('ok', 601, 700);
   expect(meter.end(1_000).periods).toEqual([
-    { operations: { ok: 2, failed: 1, unknown: 0 }, throughputPerSecond: 2, p50Ms: 2, p99Ms: 2 },
+    {
+      operations: { ok: 2, failed: 1, unknown: 0 },
+      throughputPerSecond: 2,
+      p50Ms: 2,
+      p99Ms: null,
+      amongFailed: ['p99Ms'],
+    },
   ]);
 });
 
