@@ -82,6 +82,8 @@ test.each([
   ['a.cjs', 'module.exports = { ["o" + "ne"]: () => 1 };', 'one'],
   ['a.cjs', 'module.exports = () => 1;', 'default'],
   ['a.mjs', 'export default () => 1;', 'default'],
+  ['a.cjs', 'exports.count = 0; exports.next = function () { return ++this.count; };', 'next'],
+  ['a.mjs', 'export default { count: 0, next() { return ++this.count; } };', 'next'],
 ])('%s with %s is called as %s', async (name, source, method) => {
   const pool = await start({}, written(name, source));
   expect(await pool.ask([method])).toBe(1);
@@ -171,6 +173,9 @@ test('a renewal loads the module again, and rejects if that is broken', async ()
 test.each([
   ['idle', ['answered', 'stopped 1']],
   ['renewed', ['answered', 'stopped 2']],
+  ['renewed behind a call that nobody awaits', ['answered', 'answered', 'stopped 2']],
+  ['stuck in a start', ['answered', 'idle with 1 thread', 'stopped 0']],
+  ['stuck in a native call', ['answered', 'ERR_ASK_TIMEOUT', 'idle with 1 thread', 'stopped 0']],
   ['broken', ['answered', 'ERR_STOPPED', 'ERR_DEAD_LETTER', 'stopped 0']],
 ])('a pool that is %s lets the process end', async (state, lines) => {
   expect(await linesOf('pool-left-idle.mjs', [state], 25_000)).toEqual(lines);

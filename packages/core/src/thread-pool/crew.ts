@@ -118,9 +118,8 @@ export class Crew {
     this.#pause?.cancel();
     for (const { reject } of this.#renewals.splice(0))
       reject(new CodedError('ERR_STOPPED', 'the pool has stopped before a new thread served'));
-    const threads = [...this.threads.values()];
-    this.replace(threads);
-    const exited = Promise.all(threads.map((thread) => thread.exited));
+    this.replace([...this.threads.values()]);
+    const exited = Promise.all([...this.threads.values()].map((thread) => thread.exited));
     await settlesWithin(platform.clock, exited, this.#stopByMs - platform.clock.nowMs());
     for (const { handle } of this.threads.values()) handle.abandon();
   }

@@ -11,6 +11,7 @@ import { seededRandom } from '../random.ts';
 import { SystemReports } from '../system-reports.ts';
 import { copyOfArgument } from '../thread/argument.ts';
 import { heapLimitWarning } from '../thread/heap-limits.ts';
+import { settlesWithin } from '../thread/node-handle.ts';
 import { handlersMsOf } from '../thread/orderly-stops.ts';
 import type { ThreadPlatform } from '../thread/thread-platform.ts';
 import { Wiring } from '../thread/wiring.ts';
@@ -24,7 +25,7 @@ import { watchCall } from './watch-call.ts';
 const app = 'app' as NodeId;
 /** The timer of this deadline keeps the process alive while a call is open. */
 const patient = { timeoutMs: delayMsMax };
-const stoppedLine = 'the pool was stopped, by stop() or at the end of its "await using"';
+const stoppedLine = 'the pool was stopped, by stop(), at the end of its "await using", or on "beforeExit"';
 const stopped = (): CodedError => asFailedAsk(new CodedError('ERR_STOPPED', stoppedLine, { address }));
 
 /** @returns a `ThreadPool`, whose type only `startPool` knows */
@@ -32,7 +33,7 @@ export async function openPool(moduleUrl: string, options: ThreadPoolOptions): P
   const settings = settingsOf(options);
   const { mailbox = {}, concurrency, interruptAfterMs, heapMiB, stopTimeoutMs } = settings;
   const argument = copyOfArgument(settings.argument);
-  const platform: ThreadPlatform = Reflect.get(options, platformKey) ?? backgroundThreads();
+  const platform: ThreadPlatform = Reflect.get(options, platformKey) ?? backgroundThreads('never');
   const { clock } = platform;
   const reports = new SystemReports(settings, clock);
   const heapWarning = heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
@@ -72,7 +73,11 @@ export async function openPool(moduleUrl: string, options: ThreadPoolOptions): P
     return stopping;
   }
 
-  await crew.renew({}).catch(async (error: unknown) => {
+  /** The threads do not keep the process alive, so this timer does. Once the queue has ended, the stop takes over. */
+  const held = (renewal: Promise<void>): Promise<void> =>
+    settlesWithin(clock, Promise.race([renewal, queue.ended]), delayMsMax).then(() => renewal);
+
+  await held(crew.renew({})).catch(async (error: unknown) => {
     await stop();
     throw error;
   });
@@ -87,7 +92,7 @@ export async function openPool(moduleUrl: string, options: ThreadPoolOptions): P
     async renew(changes: { readonly argument?: unknown } = {}) {
       checkNames(changes, ['argument']);
       if (stopping !== undefined) throw stopped();
-      await crew.renew('argument' in changes ? { argument: copyOfArgument(changes.argument) } : {});
+      await held(crew.renew('argument' in changes ? { argument: copyOfArgument(changes.argument) } : {}));
     },
     stop,
     [Symbol.asyncDispose]: stop,

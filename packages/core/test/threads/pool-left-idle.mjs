@@ -1,32 +1,68 @@
 /** Leaves a pool idle without stopping it, in the state that the argument names. The process has to end by itself. */
 
+import { spawnSync } from 'node:child_process';
+import { setTimeout } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
-import { calls, defineActor, startPool } from '@quorate/core';
+import { calls, defineActor, methods, silentLog, startPool } from '@quorate/core';
 
-export default defineActor(({ argument: isBroken }) => {
-  if (isBroken[0] === 1) throw new Error('broken');
+const [factory, stops] = [0, 1];
+const [throws, hangs] = [1, 2];
+
+export default defineActor(async ({ argument: flags }) => {
+  if (flags[factory] === throws) throw new Error('broken');
+  if (flags[factory] === hangs) await new Promise(() => {});
   return {
-    receive: ([name]) =>
-      name === 'exit' ? process.exit() : new Promise((resolve) => setTimeout(resolve, 50, name)),
+    receive: methods({
+      answer: () => setTimeout(50, 'answered'),
+      exit: () => process.exit(),
+      block: () => void spawnSync(process.execPath, ['--eval', 'setTimeout(() => {}, 3_000)']),
+    }),
     stopped() {
-      isBroken[1]++;
+      flags[stops]++;
     },
   };
 });
 
-async function main(state) {
-  const flags = new Int32Array(new SharedArrayBuffer(8));
-  const log = { debug() {}, info() {}, warn() {}, error() {} };
-  const pool = await startPool(import.meta.url, { threadsMax: 1, argument: flags, log });
-  process.on('exit', () => console.log(`stopped ${flags[1]}`));
-  console.log(await calls(pool).answered());
-  if (state === 'renewed') await pool.renew();
-  if (state !== 'broken') return;
-  flags[0] = 1;
-  for (let count = 0; count < 2; count++)
+const printCode = ({ code }) => console.log(code);
+const printWhenIdle = (pool) =>
+  process.once('beforeExit', () => console.log(`idle with ${pool.stats().threads} thread`));
+
+const states = {
+  idle() {},
+  renewed: (pool) => pool.renew(),
+  async 'renewed behind a call that nobody awaits'(pool) {
+    pool.tell(['answer']);
+    await pool.renew();
+    console.log(await calls(pool).answer());
+  },
+  async broken(pool, flags) {
+    flags[factory] = throws;
+    for (let count = 0; count < 2; count++) await calls(pool).exit().catch(printCode);
+  },
+  async 'stuck in a start'(pool, flags) {
+    flags[factory] = hangs;
     await calls(pool)
       .exit()
-      .catch(({ code }) => console.log(code));
+      .catch(() => printWhenIdle(pool));
+  },
+  async 'stuck in a native call'(pool) {
+    await calls(pool).block().catch(printCode);
+    printWhenIdle(pool);
+  },
+};
+
+const optionsByState = {
+  'stuck in a start': { stopTimeoutMs: 1_000 },
+  'stuck in a native call': { runMsMax: 1_000 },
+};
+
+async function main(state) {
+  const flags = new Int32Array(new SharedArrayBuffer(8));
+  const options = { threadsMax: 1, argument: flags, log: silentLog, ...optionsByState[state] };
+  const pool = await startPool(import.meta.url, options);
+  process.on('exit', () => console.log(`stopped ${flags[stops]}`));
+  console.log(await calls(pool).answer());
+  await states[state](pool, flags);
 }
 
 if (isMainThread) await main(process.argv[2]);
