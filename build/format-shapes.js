@@ -29,7 +29,8 @@ export function currentShapes(folder, formats, versionsFile) {
     noEmit: true,
     strict: true,
     exactOptionalPropertyTypes: true,
-    types: [],
+    types: ['node'],
+    typeRoots: [join(folder, '../node_modules/@types')],
   });
   const printer = new ShapePrinter(program);
 

@@ -20,7 +20,8 @@ function checkWith(edits: readonly Edit[], ...flags: string[]) {
       filter: (from) => !from.endsWith('mutate'),
     });
   mkdirSync(join(copy, 'node_modules/@quorate'), { recursive: true });
-  symlinkSync(join(root, 'node_modules/@microsoft'), join(copy, 'node_modules/@microsoft'), 'junction');
+  for (const path of ['node_modules/@microsoft', 'node_modules/@types'])
+    symlinkSync(join(root, path), join(copy, path), 'junction');
   for (const name of packages)
     symlinkSync(join(copy, 'packages', name), join(copy, 'node_modules/@quorate', name), 'junction');
 
