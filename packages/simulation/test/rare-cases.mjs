@@ -266,9 +266,9 @@ async function overloadPool() {
   const slow = defineActor(({ clock }) => ({ receive: () => pause(clock, 100) }));
   await simulateActors({ seed: 1, nodes: ['a'], modules: { 'simulated:slow': slow } }, async (system) => {
     const pool = await system.pool('slow', 'simulated:slow');
-    const asks = [150, 150, 250, 1_000].map((timeoutMs) => pool.ask(null, { timeoutMs }));
+    const asks = [290, 290, 290, 315, 1_000].map((timeoutMs) => pool.ask(null, { timeoutMs }));
     const outcomes = (await Promise.allSettled(asks)).map(({ reason }) => reason?.code);
-    assert.deepEqual(outcomes, [undefined, 'ERR_ASK_TIMEOUT', 'ERR_OVERLOADED', undefined]);
+    assert.deepEqual(outcomes, [undefined, undefined, 'ERR_ASK_TIMEOUT', 'ERR_OVERLOADED', undefined]);
   });
 }
 
