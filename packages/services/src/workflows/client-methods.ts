@@ -4,8 +4,8 @@
  * Actors and other runs send `start` and `notify` with plain values, and so with at most two arguments. Their forms throw,
  * because a sender may ignore what is returned. `Workflows` passes more arguments, and gets a verdict.
  */
+import { timeoutMsOf } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
-import { optionUnknown } from '@quorate/core/internal';
 import { nonceKey } from '../actors/workflow-marks.ts';
 import { checkName, checkWhole, invalid } from '../format/limits.ts';
 import {
@@ -109,11 +109,8 @@ export function begins(
 }
 
 function startBySender(run: Run, input: unknown, options: unknown = {}): 'ok' {
-  if (typeof options !== 'object' || options === null)
-    throw invalid('options', options, 'an object with a version');
-  const { version, ...others } = options as { readonly version?: number };
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw optionUnknown(unknown, 'version');
+  timeoutMsOf(options as object, ['version']);
+  const { version } = options as { readonly version?: number };
   if (version !== undefined) checkWhole('version', version, 1);
   if (run.id.startsWith('\0'))
     throw invalid('id', run.id, 'a text that does not begin with a null character');
