@@ -6,9 +6,15 @@ export const effectsVersion = 2 ** 30;
 export const pagedActorsVersion: number = effectsVersion + 1;
 /** From this version on, a group keeps the answers to calls with an idempotency key. */
 export const keyedActorsVersion: number = effectsVersion + 2;
-export const newestEffectsVersion: number = keyedActorsVersion;
+/** From this version on, the answer to a key can be a rejection. */
+export const keptRejectionsVersion: number = effectsVersion + 3;
+export const newestEffectsVersion: number = keptRejectionsVersion;
 /** Those after the first, ascending. */
-export const laterEffectsVersions: readonly number[] = [pagedActorsVersion, keyedActorsVersion];
+export const laterEffectsVersions: readonly number[] = [
+  pagedActorsVersion,
+  keyedActorsVersion,
+  keptRejectionsVersion,
+];
 
 export function logsEffects(version: number | undefined): boolean {
   return version !== undefined && version >= effectsVersion && version <= newestEffectsVersion;
@@ -22,6 +28,7 @@ export function keepsActorsInPages(version: number): boolean {
 export function describeVersion(version: number): string {
   if (version === effectsVersion) return "the actors' format of release 0.3.0";
   if (version === pagedActorsVersion) return "the actors' format of release 0.4.0";
+  if (version === keyedActorsVersion) return "the actors' format of release 0.5.0";
   return version === newestEffectsVersion ? "the actors' current format" : `version ${version}`;
 }
 

@@ -2,6 +2,8 @@
 /** Idempotency keys as an app uses them, on simulated machines and stores. */
 import { describe, expect, test } from 'vitest';
 import { limitDisk } from '../../../simulation/test/sql/site.ts';
+import { withKey } from '../../src/actors/caller/keyed-calls.ts';
+import { actorCommandKind } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
 import { checkoutOf, ttlMs } from './checkout.ts';
 import { patient, Site } from './pages/site.ts';
@@ -10,6 +12,8 @@ import { asOf } from './releases.ts';
 const checkout = checkoutOf();
 const etcd = { storage: { etcd: { endpoints: ['http://localhost:2379'], prefix: '/app' } } };
 const keyed = (idempotencyKey: string | undefined) => ({ ...patient, idempotencyKey });
+const keeping = (idempotencyKey: string | undefined) => ({ ...keyed(idempotencyKey), keepsRejection: true });
+const tooFew = { code: 'ERR_COMMAND_FAILED', details: { code: 'TOO_FEW' } };
 const open = (site: Site, name = 'a') => DurableActors.open(site.cluster(name), 'tally', checkout, patient);
 const siteOf = (definition: unknown, ...given: ConstructorParameters<typeof Site>) =>
   Object.assign(new Site(...given), { definition });
@@ -54,6 +58,33 @@ describe.each([
       await site.start();
       expect(await Promise.all(waiting)).toEqual([3, 3]);
     }));
+
+  test('a call that keeps its rejection waits for the last member of 0.7.0, and survives a power cut', () =>
+    siteOf(asOf('0.7.0', checkout), seed, members, options).play(async (site) => {
+      await (await open(site)).at('ada', keyed('old')).add();
+      site.definition = checkout;
+      for (const name of ['a', 'b']) await site.stop(name).then(() => site.start());
+      const carts = await open(site);
+      await expect(
+        carts.at('ada', { idempotencyKey: 'k', keepsRejection: true }).take(3),
+      ).rejects.toMatchObject({
+        code: 'ERR_UPGRADE_PENDING',
+        message: expect.stringContaining('keepsRejection'),
+      });
+      const waiting = carts
+        .at('ada', keeping('k'))
+        .take(3)
+        .catch((error: unknown) => error);
+      expect(await carts.at('ada', keyed('new')).add()).toBe(2);
+      await expect(carts.at('ada', keeping(undefined)).take(3)).rejects.toMatchObject(tooFew);
+      await site.stop('c');
+      await site.start();
+      expect(await waiting).toMatchObject(tooFew);
+      expect(await carts.at('ada', patient).add()).toBe(3);
+      for (const name of site.members) site.world.machine(name).losePower();
+      await site.start();
+      await expect((await open(site, 'c')).at('ada', keyed('k')).take(3)).rejects.toMatchObject(tooFew);
+    }));
 });
 
 test('a key belongs to one actor and to one successful call, until it expires', () =>
@@ -76,6 +107,70 @@ test('a key belongs to one actor and to one successful call, until it expires', 
     const receipt = await carts.at(id, { idempotencyKey }).checkout();
     expect(receipt).toEqual({ paid: 3 });
   }));
+
+test('a leader postpones a call that keeps its rejection, if its caller has not waited for the upgrade', () =>
+  siteOf(asOf('0.7.0', checkout), 1).play(async (site) => {
+    await (await open(site)).at('ada', keyed('old')).add();
+    const group = await site.cluster().openGroup('tally', { ...patient, stateMachine: 'tally' });
+    const call = withKey([actorCommandKind.call, 'ada', 'take', [2]], 'k', false, true);
+    await expect(group.propose(call, patient)).rejects.toMatchObject({
+      details: { details: { awaitsUpgrade: true } },
+    });
+  }));
+
+test('a rejection is kept from the first attempt with the option, until its key expires', () => {
+  let runs = 0;
+  return siteOf(
+    checkoutOf((method) => {
+      if (method === 'take') runs++;
+    }),
+    1,
+  ).play(async (site) => {
+    const carts = await open(site);
+    const [plain, kept] = [carts.at('ada', keyed('k')), carts.at('ada', keeping('k'))];
+    await expect(carts.at('bob', keeping('k')).take(1)).rejects.toMatchObject(tooFew);
+    runs = 0;
+    // These share an entry, in which the actor gets its item before the last two attempts.
+    const calls = [plain.take(1), kept.take(1), carts.at('ada', patient).add(), plain.take(1), kept.take(1)];
+    const rejected = { reason: tooFew };
+    expect(await Promise.allSettled(calls)).toMatchObject([
+      rejected,
+      rejected,
+      { value: 1 },
+      rejected,
+      rejected,
+    ]);
+    expect(runs).toBe(2);
+    await site.world.sleep(ttlMs - 2_000);
+    await expect(kept.take(1)).rejects.toMatchObject(tooFew);
+    await site.world.sleep(4_000);
+    expect(await kept.take(1)).toBe(0);
+    for (const keepsRejection of ['true', 1, null])
+      await expect(carts.at('ada', { keepsRejection } as object).add()).rejects.toMatchObject({
+        code: 'ERR_OPTION_INVALID',
+        details: { option: 'keepsRejection' },
+      });
+  });
+});
+
+test('rejections do not fill the disk', () => {
+  const site = siteOf(checkout, 1);
+  const usage = limitDisk(site.world, 'a', 3);
+  return site.play(async () => {
+    const carts = await open(site);
+    const take = (key: number) =>
+      carts
+        .at('ada', keeping(`${key}`))
+        .take(1, 'x'.repeat(15_000))
+        .catch(({ code }) => code);
+    for (let key = 0; (await take(key)) !== 'ERR_DISK_FULL'; key++) {
+      expect(key).toBeLessThan(400);
+      await site.world.sleep(20);
+    }
+    expect(usage.peakBytes).toBeLessThan(0.9 * usage.totalBytes);
+    expect(await take(0)).toBe('ERR_COMMAND_FAILED');
+  });
+});
 
 test('a repetition returns any result as it was, with the longest id and key', () =>
   siteOf(checkout, 1).play(async (site) => {

@@ -2,8 +2,8 @@
 import type { StateMachineDefinition } from '@quorate/consensus';
 import { definitionOf } from '../../../consensus/src/replication/state/machine-versions.ts';
 
-/** Release 0.3.0 keeps its actors on the heap, and 0.4.0 has no idempotency keys. */
-const versions = { '0.3.0': 2 ** 30, '0.4.0': 2 ** 30 + 1 };
+/** Release 0.3.0 keeps its actors on the heap, 0.4.0 has no idempotency keys, and 0.7.0 keeps no rejections. */
+const versions = { '0.3.0': 2 ** 30, '0.4.0': 2 ** 30 + 1, '0.7.0': 2 ** 30 + 2 };
 
 export function asOf(
   release: keyof typeof versions,

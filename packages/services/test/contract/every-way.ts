@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { accountModule, openAccounts } from '../actors/open-accounts.ts';
 import type { Deploy } from '../auctions/closing-auctions.ts';
 import { exact } from './exact-watches.ts';
+import { debtsModule, errorOf, expectKeptRejections, keeping, openDebts } from './kept-rejections.ts';
 import { linearizable } from './keys.ts';
 import { onShards } from './layouts.ts';
 import { allOrNone, listed } from './lock-sets.ts';
@@ -25,6 +26,7 @@ const stateMachines = {
   tens: new URL('ledger-upgraded.mjs', machines),
   notebook: new URL('../actors/notebook.mjs', import.meta.url),
   journal: new URL('../actors/journal.mjs', import.meta.url),
+  debts: debtsModule,
   left: accountModule,
   right: accountModule,
 };
@@ -131,6 +133,9 @@ export function testContract(deploy: Deploy): void {
       expect(await replies()).toContainEqual({ ok: true, value, context: 'noteAndEcho' });
   });
 
+  test('all attempts with one key get the same rejection, which changes no actor', () =>
+    expectKeptRejections(first, caller));
+
   test('read and pending show what another process has just done to an actor', async () => {
     const { default: journal } = await import(stateMachines.journal.href);
     type Methods = Record<'append' | 'closeAt', (actor: unknown, value: unknown) => void>;
@@ -197,6 +202,8 @@ export function testContract(deploy: Deploy): void {
   test('the health is ok, and a backup restores into a directory', async () => {
     await expect.poll(() => caller.health(), { timeout: patient.timeoutMs }).toMatchObject({ status: 'ok' });
     await caller.propose('saved', patient);
+    await using debts = await openDebts(caller);
+    const rejection = await errorOf(debts.at('saved', keeping('saved')).pay(1));
     const storage = { directory: join(folder, 'restored') };
     await caller.backup(join(folder, 'backup'), patient);
     await Cluster.restore(join(folder, 'backup'), storage);
@@ -207,6 +214,8 @@ export function testContract(deploy: Deploy): void {
       startTimeoutMs: patient.timeoutMs,
     });
     expect(await copy.query({ id: 'saved' }, patient)).toBe(1);
+    await using restored = await openDebts(copy);
+    expect(await errorOf(restored.at('saved', keeping('saved')).pay(1))).toEqual(rejection);
   });
 
   for (const one of [linearizable, exact, onShards(bank), writerNotStarved, allOrNone, listed])

@@ -215,7 +215,7 @@ export class Draft {
     return bytes;
   }
 
-  /** It follows `commit`, which has counted the result. */
+  /** The result has been counted already, as by `commit`. */
   addKey(drafted: DraftActor, added: AddedKey): void {
     this.#output.keys ??= new Map();
     this.#output.keys.set(nameOfKey(drafted.id, added[0]), bytesOf(added[2]));

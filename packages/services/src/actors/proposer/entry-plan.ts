@@ -7,8 +7,11 @@ import {
   type AnyCall,
   actorCommandKind,
   codeTooOld,
+  describeAwaitedUpgrade,
+  isKeyed,
   type KeyedCall,
-  keysAwaitUpgrade,
+  keptRejectionsVersion,
+  keyedActorsVersion,
   type Message,
 } from '../message.ts';
 import { type Actor, wakeTimeOf } from '../replicated/actor-table.ts';
@@ -96,24 +99,28 @@ export class EntryPlan {
     const task = { id, number: at, call, message: undefined };
     const drafted = this.draft.peek(id);
     if (drafted.mustWait) return void this.draft.use(drafted);
-    const isKeyed = call[0] === actorCommandKind.keyedCall;
-    if (isKeyed && !this.#isFirstWithKey(task, call, drafted)) return;
+    if (isKeyed(call) && !this.#isFirstWithKey(task, call, drafted)) return;
     if (drafted.obstacle !== undefined) {
       this.#leave(drafted.obstacle, id);
       this.#turns.failCall(task, drafted, [drafted.obstacle, codeTooOld, null]);
     } else if (this.#mayRun(task, drafted)) {
-      if (isKeyed)
-        this.#add(task, drafted, taskKind.keyedCall, call[2], [call[5], call[3]] satisfies KeyedInput);
-      else this.#add(task, drafted, taskKind.call, call[2], call[3]);
+      if (!isKeyed(call)) return this.#add(task, drafted, taskKind.call, call[2], call[3]);
+      const input: KeyedInput = [call[5], call[3], call[0] === actorCommandKind.keepingCall];
+      this.#add(task, drafted, taskKind.keyedCall, call[2], input);
     }
   }
 
   /** If not, the call gets the stored answer, or its caller repeats it. The thread finds repetitions among the tasks. */
   #isFirstWithKey(task: Task, call: KeyedCall, drafted: DraftActor): boolean {
     const { id } = task;
-    const keys = this.#parts.keys();
+    const keys = this.#parts.keys(
+      call[0] === actorCommandKind.keepingCall ? keptRejectionsVersion : keyedActorsVersion,
+    );
     if (keys === undefined) {
-      this.#turns.postpone(task, keysAwaitUpgrade, { retryMs: upgradeRetryMs, awaitsUpgrade: true });
+      this.#turns.postpone(task, describeAwaitedUpgrade(call), {
+        retryMs: upgradeRetryMs,
+        awaitsUpgrade: true,
+      });
       return false;
     }
     const answer = keys.get(id, call[5]);

@@ -8,6 +8,7 @@ import {
   actorCommandKind,
   errorLengthMax,
   isCall,
+  isKeyed,
   type KeyedCall,
   type Message,
   messageKind,
@@ -19,9 +20,9 @@ import {
 } from '../message.ts';
 import type { Actor } from '../replicated/actor-table.ts';
 import type { Failure, LoggedCall, LoggedKeyedCall } from '../replicated/effects.ts';
-import type { KnownKeys } from '../replicated/key-rules.ts';
+import { answerOfRejection, type KeysFrom } from '../replicated/key-rules.ts';
 import { errorBody, repliesTo } from '../replicated/message-queue.ts';
-import { nameOfKey } from '../replicated/pages/idempotency-keys.ts';
+import { type Answer, nameOfKey } from '../replicated/pages/idempotency-keys.ts';
 import type { Outcome } from '../replicated/turn.ts';
 import { addsData, removesData, retryOf, timerFailure } from '../replicated/turn-runner.ts';
 import type { Run } from '../thread/ban-list.ts';
@@ -44,8 +45,8 @@ import { runOf, type Task } from './turn-exchange.ts';
 
 export interface EntryParts extends ActorCode {
   readonly keepsDictionaries: boolean;
-  /** Those that have been applied. Undefined before `keyedActorsVersion`. */
-  readonly keys: () => KnownKeys | undefined;
+  /** Those that have been applied. */
+  readonly keys: KeysFrom;
   readonly wall: WallTime;
   readonly bans: Bans;
   readonly limited: LimitedTimers;
@@ -106,7 +107,7 @@ export class EntryTurns {
   failCall({ number, id, call }: Task, drafted: DraftActor, failure: Failure): void {
     this.#logFailure(number, drafted, failure);
     // Another proposer may have stored the key meanwhile, and then its answer takes precedence.
-    if (call?.[0] === actorCommandKind.keyedCall) this.#logKeyed(number, id, call, drafted, failure);
+    if (isKeyed(call)) this.#logKeyed(number, id, call, drafted, failure);
   }
 
   /** If the entry that adds its key does not count, the replicas find no row, and the caller repeats the call. */
@@ -165,6 +166,7 @@ export class EntryTurns {
         drafted,
         draft.resultBytesOf(task.id, (task.call as KeyedCall)[5]) ?? 0,
       );
+    if (step.kind === stepKind.rejected) return this.#keepRejection(task, drafted, step.detail as Failure);
     if (step.kind === stepKind.threw) return this.#fail(task, drafted, step.detail as Thrown);
     if (step.kind === stepKind.timerFailed) return this.#failTimer(drafted, step.detail as FailedTimer);
     const outcome = outcomeOf(step, drafted.actor);
@@ -192,24 +194,39 @@ export class EntryTurns {
 
   #commitCall({ number, id, call }: Task, drafted: DraftActor, outcome: Outcome): void {
     const { draft, adding } = this;
-    if (this.#failures !== undefined && call?.[0] === actorCommandKind.keyedCall) {
-      // The calls of this entry that have failed with the same key get this result too.
-      draft.bytes += (this.#failures.get(nameOfKey(id, call[5])) ?? 0) * bytesOf(outcome.result);
-      if (draft.isFull) throw runAgain;
-    }
+    if (isKeyed(call)) this.#reserveForFailures(id, call, outcome.result);
     // A call answers for the timers that run before it, unless it may be the one that stops them or makes room.
     if (adding !== undefined)
       adding[number] =
         addsData(drafted.actor, outcome) || (adding[number] === true && !removesData(drafted.actor, outcome));
     draft.requireRoomFor(outcome, 1);
     draft.commit(drafted, outcome);
-    if (call?.[0] === actorCommandKind.keyedCall) {
-      if (adding !== undefined) adding[number] = true;
-      draft.addKey(drafted, [call[5], call[6], outcome.result, this.#parts.handlers.idempotencyTtlMs]);
-      return this.#logKeyed(number, id, call, drafted);
-    }
+    if (isKeyed(call))
+      return this.#addKey(number, call, drafted, { fingerprint: call[6], result: outcome.result });
     draft.bytes += callBytes;
     this.logged[number] = [actorCommandKind.call, drafted.index, outcome.result];
+  }
+
+  /** The actor stays as it is, even if it is absent or has not been migrated. */
+  #keepRejection(task: Task, drafted: DraftActor, rejection: Failure): void {
+    const call = task.call as KeyedCall;
+    const answer = answerOfRejection(call[6], rejection);
+    this.#reserveForFailures(task.id, call, answer.result);
+    this.draft.bytes += bytesOf(answer.result);
+    this.#addKey(task.number, call, drafted, answer);
+  }
+
+  /** The calls of this entry that have failed with the same key get this answer too. @throws `runAgain` */
+  #reserveForFailures(id: string, call: KeyedCall, result: Answer['result']): void {
+    if (this.#failures === undefined) return;
+    this.draft.bytes += (this.#failures.get(nameOfKey(id, call[5])) ?? 0) * bytesOf(result);
+    if (this.draft.isFull) throw runAgain;
+  }
+
+  #addKey(number: number, call: KeyedCall, drafted: DraftActor, { fingerprint, result }: Answer): void {
+    if (this.adding !== undefined) this.adding[number] = true;
+    this.draft.addKey(drafted, [call[5], fingerprint, result, this.#parts.handlers.idempotencyTtlMs]);
+    this.#logKeyed(number, drafted.id, call, drafted);
   }
 
   #commitMessage(number: number, message: Message, drafted: DraftActor, outcome: Outcome): void {

@@ -4,7 +4,7 @@
  */
 import type { HandlerThreads } from '@quorate/consensus/internal';
 import { encodeWithin } from '@quorate/core';
-import { type AnyCall, actorCommandKind, type KeyedCall } from '../message.ts';
+import { type AnyCall, isKeyed, type KeyedCall } from '../message.ts';
 import type { Actor } from '../replicated/actor-table.ts';
 import { tagOf } from '../replicated/effects.ts';
 import { laneOf } from '../replicated/inbox.ts';
@@ -82,7 +82,7 @@ export class SlowTurns {
   occupies(id: string, answeredKey: KeyedCall[5]): boolean {
     const turn = this.#byActor.get(id);
     const call = turn?.task.call;
-    return turn !== undefined && !(call?.[0] === actorCommandKind.keyedCall && call[5] === answeredKey);
+    return turn !== undefined && !(isKeyed(call) && call[5] === answeredKey);
   }
 
   /** The turn that occupies an actor. One that has ended and cannot count any more is dropped. */

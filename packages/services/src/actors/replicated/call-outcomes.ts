@@ -1,8 +1,8 @@
 /** What the caller of a logged call receives, once it is known which changes have counted. */
 import { fromStored, type StoredValue } from '../../format/value.ts';
-import { runAgain } from '../message.ts';
+import { actorCommandKind, runAgain } from '../message.ts';
 import type { LoggedCall, LoggedKeyedCall } from './effects.ts';
-import { firstResultOf, type KnownKeys } from './key-rules.ts';
+import { firstOutcomeOf, type KnownKeys } from './key-rules.ts';
 
 /** @param stored whether each change of its entry has counted. @throws the failure of the call, or `runAgain` */
 export function outcomeOf(
@@ -21,8 +21,8 @@ export function keyedOutcomeOf(
   known: KnownKeys,
   call: LoggedKeyedCall,
 ): StoredValue {
-  const result = stored[call[1]] === true ? firstResultOf(known, call) : undefined;
-  if (result !== undefined) return result;
+  const first = stored[call[1]] === true ? firstOutcomeOf(known, call) : undefined;
+  if (first !== undefined) return outcomeOf(stored, [actorCommandKind.call, call[1], first]);
   // Its change has not counted, or the key has expired since the proposer saw it.
   if (call[2] === null) throw runAgain;
   return outcomeOf(stored, call);

@@ -27,12 +27,11 @@ import {
   tagOf,
 } from './effects.ts';
 import type { GroupState, ObstacleOf } from './group-state.ts';
-import { addsExistingKey } from './key-rules.ts';
+import { addsExistingKey, type KeysFrom } from './key-rules.ts';
 import { type ActorMachine, createMachine } from './machine.ts';
 import { neverAnswered } from './mail.ts';
 import { holdsSchema, noLoad, numberedRowsSchema, replyBodySchema } from './message-queue.ts';
 import type { PackedState } from './packed-state.ts';
-import type { IdempotencyKeys } from './pages/idempotency-keys.ts';
 import { inPages } from './pages/paged-machine.ts';
 import { patched } from './patch.ts';
 
@@ -61,7 +60,7 @@ const errorSchema = text(2 * errorLengthMax);
 export function createEffectMachine(
   handlers: Handlers,
   initialState: PackedState,
-  createSource: (state: () => GroupState, keys: () => IdempotencyKeys | undefined) => EffectSource,
+  createSource: (state: () => GroupState, keys: KeysFrom) => EffectSource,
   firstVersion: number,
 ): ActorMachine<Command, WallTimeUser> {
   const isPaged = firstVersion >= pagedActorsVersion;
@@ -69,8 +68,7 @@ export function createEffectMachine(
   const base = createMachine(handlers, initialState);
   const scheduler = base[wallTimeKey];
   let version = firstVersion;
-  /** Undefined while a replica may run a release without them. */
-  const keys = () => (version >= keyedActorsVersion ? scheduler.state.keys : undefined);
+  const keys = (needed = keyedActorsVersion) => (version >= needed ? scheduler.state.keys : undefined);
   const source = createSource(() => scheduler.state, keys);
   /** Which changes of the current entry have counted. */
   let stored: readonly boolean[] = [];
@@ -176,7 +174,7 @@ export function createEffectMachine(
     addsData: isCall,
     query(query) {
       if (query[0] === 'targets' && query[2] && isPaged) return neverAnswered();
-      if (query[0] === 'name' && query[1] && keys() !== undefined) return true;
+      if (query[0] === 'name' && query[1] && keys() !== undefined) return query[2] ? version : true;
       if (query[0] === 'turn' && source.mustWait(query[1])) return new NotYet(query[1]);
       if (query[0] === 'entries' || (query[0] === 'get' && query[2] === undefined)) source.noteRead(query[1]);
       return scheduler.state.query(query, source.obstacleOf);

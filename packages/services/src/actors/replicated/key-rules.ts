@@ -1,10 +1,14 @@
 /** What replicas decide about idempotency keys. A proposer may lag behind the log, so it has no say in either rule. */
-import type { StoredValue } from '../../format/value.ts';
+import { encodeValue } from '@quorate/core';
+import { fromStored, type StoredValue } from '../../format/value.ts';
 import { keyReused } from '../message.ts';
-import type { AddedKey, LoggedKeyedCall } from './effects.ts';
-import type { IdempotencyKeys } from './pages/idempotency-keys.ts';
+import type { AddedKey, Failure, LoggedKeyedCall } from './effects.ts';
+import type { Answer, IdempotencyKeys } from './pages/idempotency-keys.ts';
 
 export type KnownKeys = Pick<IdempotencyKeys, 'get'>;
+
+/** Undefined while the group has not reached `version`, because a replica may then run a release that lacks it. */
+export type KeysFrom = (version: number) => KnownKeys | undefined;
 
 /**
  * If so, the whole change is void. Its tag does not show that: a call that only enqueues leaves the tag unchanged, and
@@ -14,13 +18,27 @@ export function addsExistingKey(keys: IdempotencyKeys, id: string, added: readon
   return added.some(([key]) => keys.has(id, key));
 }
 
-/** The result of the first call with this key, or undefined if none has succeeded. @throws if that was another call */
-export function firstResultOf(
+/**
+ * A stored rejection has this in front of its fingerprint. A release that lacks rejections would therefore take the key
+ * for that of another call, and never report a success. Backups and moves copy such an answer like any other.
+ */
+const rejectionMark = '!';
+
+/** The result of such an answer is the MessagePack of this. It is a stored format. */
+export type KeptRejection = Failure;
+
+export function answerOfRejection(fingerprint: string, rejection: KeptRejection): Answer {
+  return { fingerprint: rejectionMark + fingerprint, result: encodeValue(rejection) };
+}
+
+/** The result or rejection that is stored with this key, or undefined if none is. @throws if it belongs to another call */
+export function firstOutcomeOf(
   keys: KnownKeys,
   { 3: id, 4: key, 5: fingerprint }: LoggedKeyedCall,
-): StoredValue | undefined {
+): StoredValue | KeptRejection | undefined {
   const answer = keys.get(id, key);
   if (answer === undefined || answer.fingerprint === fingerprint) return answer?.result;
+  if (answer.fingerprint === rejectionMark + fingerprint) return fromStored<KeptRejection>(answer.result);
   throw {
     code: keyReused,
     message: `the call had no effect: its idempotency key was used for another method or other arguments. The key is ${JSON.stringify(key)}, and the actor ${JSON.stringify(id)}`,

@@ -1,7 +1,7 @@
 /** The calls that wait for a round. Those of a slow method wait in lines of their own, and are loaded only when they can get a thread. */
 import type { RowHost } from '@quorate/consensus/internal';
 import { othersWentFirst } from '../caller/call-errors.ts';
-import { type AnyCall, actorCommandKind } from '../message.ts';
+import { type AnyCall, isKeyed } from '../message.ts';
 import { describeThreadless } from '../proposer/entry-plan.ts';
 import type { Run } from '../thread/ban-list.ts';
 import type { Need } from './loader.ts';
@@ -57,7 +57,7 @@ export class WaitingCalls {
       () => waiting.line.delete(waiting),
       signal,
     );
-    const key = call[0] === actorCommandKind.keyedCall ? call[5] : undefined;
+    const key = isKeyed(call) ? call[5] : undefined;
     const lateAtMs = Math.max(deadlineMs - neededMsMax, (deadlineMs + this.#host.clock.nowMs()) / 2);
     const waiting: WaitingCall = {
       id: call[1],

@@ -22,7 +22,7 @@ export const taskFields = 4;
 export const taskLimits = { ...typedLimits, elementsMax: 2 ** 25 };
 
 /** The input of a call without a key is its arguments. */
-export type KeyedInput = readonly [key: string, args: readonly unknown[]];
+export type KeyedInput = readonly [key: string, args: readonly unknown[], keepsRejection: boolean];
 
 export type MessageInput = readonly [
   number: number,
@@ -63,7 +63,7 @@ export interface RunningActor {
   spentMs: number;
   /** Only if the definition has collections. */
   collections?: ActorCollections;
-  /** The idempotency keys of its calls that have returned. */
+  /** The idempotency keys of its calls whose answers are to be stored. */
   keys?: Set<string>;
 }
 
@@ -87,7 +87,7 @@ export function readActors(fields: readonly unknown[]): RunningActor[] {
   return actors;
 }
 
-/** The answer to a task is a series of steps. A call or message without `returned` or `threw` has not run. */
+/** The answer to a task is a series of steps. A call or message without `returned`, `threw` or `rejected` has not run. */
 export const stepKind = {
   returned: 0,
   threw: 1,
@@ -96,8 +96,10 @@ export const stepKind = {
   warned: 4,
   /** It precedes the outcome of a handler that has read `nowMs`. */
   readTime: 5,
-  /** An earlier call of the request has returned with the same idempotency key. */
+  /** An earlier call of the request has the answer to the same idempotency key. */
   repeated: 6,
+  /** It takes the place of `threw` if the error is to be stored with the call's key. */
+  rejected: 7,
 } as const;
 
 export type Warning = readonly [topic: string, line: string, place?: string | undefined];
@@ -128,7 +130,7 @@ export interface Step {
   readonly state: PackedState | boolean;
   /** For a timer, its name. */
   readonly result: StoredValue;
-  readonly detail: Output | Thrown | FailedTimer | Warning | null;
+  readonly detail: Output | Thrown | Failure | FailedTimer | Warning | null;
 }
 
 /** Added to the kind of a step whose result is bytes in the form of a string. */

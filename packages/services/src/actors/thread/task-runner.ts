@@ -1,6 +1,7 @@
 /** Runs the handlers of one request on copies of their actors, and records what they did as steps. */
 import type { HandlerLink } from '@quorate/consensus/internal';
 import { decodeCopy, messageOf } from '@quorate/core';
+import { isRejection } from '@quorate/core/internal';
 import { fromStored } from '../../format/value.ts';
 import { WallTime } from '../../state/wall-time.ts';
 import { describeLostDictionary } from '../dictionaries.ts';
@@ -162,9 +163,17 @@ export class TaskRunner implements TurnHost {
     }
   }
 
-  #callOnce(running: RunningActor, name: string, { 0: key, 1: args }: KeyedInput): void {
+  #callOnce(running: RunningActor, name: string, { 0: key, 1: args, 2: keepsRejection }: KeyedInput): void {
     if (running.keys?.has(key)) return pushNote(this.#steps, this.#task, stepKind.repeated, null);
-    this.#record(stepKind.returned, this.#runner.run(running.id, 'method', name, args));
+    try {
+      this.#record(stepKind.returned, this.#runner.run(running.id, 'method', name, args));
+    } catch (error) {
+      // Only the method itself decides. A migration that throws is a fault of the code.
+      const rejection =
+        keepsRejection && error === this.#thrown ? (invalidInputOf(error) ?? error) : undefined;
+      if (!isRejection(rejection)) throw error;
+      pushNote(this.#steps, this.#task, stepKind.rejected, failureOf(rejection));
+    }
     running.keys = (running.keys ?? new Set<string>()).add(key);
   }
 
