@@ -62,6 +62,7 @@ test('a repeated request gets the whole answer after kill -9', { tags: ['slow'] 
   expect((await ask('1', 'How')).status).toBe(422);
   expect(await (await ask('1')).text()).toMatch(/^\n1\. .*up\.\n2\. .*sources\.\n3\. .*Done\.\n$/s);
   const cancelled = await ask('2');
+  expect(cancelled.headers.get('x-accel-buffering')).toBe('no');
   expect((await fetch(url, { method: 'DELETE' })).status).toBe(204);
   expect(await cancelled.text()).toMatch(/Cancelled\.\n$/);
   expect(await end('SIGTERM')).toEqual([0, null]);

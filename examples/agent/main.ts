@@ -35,6 +35,7 @@ async function route(request: IncomingMessage, response: ServerResponse): Promis
   response.once('close', () => closed.abort());
   // A repeated request gets the same position, so it reads the same answer instead of starting another.
   const from = await agents.at(id, { idempotencyKey: request.headers['idempotency-key'] }).ask(question);
+  response.setHeader('x-accel-buffering', 'no'); // Otherwise nginx would hold the answer back.
   for await (const [, { text, isLast }] of agents.entries(id, 'output', {
     from,
     follow: true,

@@ -1,5 +1,8 @@
 /** One auction as a durable actor. Its timer runs before any later call, so a late bid always finds it closed. */
+import { defineRejection } from 'quorate';
 import { defineDurableActor } from 'quorate/services';
+
+export const BidRejected = defineRejection('BID_REJECTED');
 
 export default defineDurableActor({
   state: { title: '', price: 0, bidder: '', closesAtMs: 0, isOpen: false },
@@ -19,8 +22,8 @@ export default defineDurableActor({
       setTimer('close', state.closesAtMs);
     },
     bid({ state }, bidder: string, amount: number) {
-      if (!state.isOpen) throw new Error('This auction is not open.');
-      if (!(amount > state.price)) throw new Error(`Bid more than ${state.price}.`);
+      if (!state.isOpen) throw new BidRejected('This auction is not open.');
+      if (!(amount > state.price)) throw new BidRejected(`Bid more than ${state.price}.`);
       state.bidder = bidder;
       state.price = amount;
     },

@@ -2,7 +2,8 @@
 import { setMaxListeners } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { hasCode, messageOf } from 'quorate/core';
+import { hasCode } from 'quorate/core';
+import { BidRejected } from './auction.ts';
 import type { House } from './house.ts';
 
 const page = new URL('./page.html', import.meta.url);
@@ -13,8 +14,10 @@ export function auctionServer(house: House): Server {
   return createServer((request, response) => {
     route(house, request, response).catch((error) => {
       // The browser reconnects when its event stream ends, and gets the current states again.
-      if (response.headersSent) response.end();
-      else response.writeHead(statusOf(error), { 'content-type': 'text/plain' }).end(messageOf(error));
+      if (response.headersSent) return response.end();
+      const [status, text] = answerTo(error);
+      if (status >= 500) console.error(error);
+      return response.writeHead(status, { 'content-type': 'text/plain' }).end(text);
     });
   });
 }
@@ -43,7 +46,9 @@ function streamEvents(house: House, response: ServerResponse): Promise<void> {
   const closed = new AbortController();
   setMaxListeners(0, closed.signal);
   response.once('close', () => closed.abort());
-  response.writeHead(200, { 'content-type': 'text/event-stream' }).write('retry: 500\n\n');
+  // Without the second header, nginx would hold the events back.
+  response.writeHead(200, { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
+  response.write('retry: 500\n\n');
   return house.follow((event, data) => {
     if (!response.writableEnded) response.write(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`);
   }, closed.signal);
@@ -61,7 +66,11 @@ function integer(query: URLSearchParams, name: string): number {
   throw new BadRequest(`The ${name} must be a whole number from 1 to 1,000,000.`);
 }
 
-function statusOf(error: unknown): number {
-  if (error instanceof BadRequest || hasCode(error, 'ERR_OPTION_INVALID')) return 400;
-  return hasCode(error, 'ERR_COMMAND_FAILED') ? 409 : 503;
+/** Only texts that were written for visitors get out. Other errors can name nodes, addresses and paths. */
+function answerTo(error: unknown): [status: number, text: string] {
+  const rejection = BidRejected.from(error);
+  if (rejection !== undefined) return [409, rejection.message];
+  if (error instanceof BadRequest) return [400, error.message];
+  if (hasCode(error, 'ERR_OPTION_INVALID')) return [400, 'This is not the id of an auction.'];
+  return [503, 'The server could not confirm your request.'];
 }

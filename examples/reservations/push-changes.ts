@@ -9,7 +9,11 @@ export function changesRoute(group: Group<typeof seatMap>) {
     const closed = new AbortController();
     const { signal } = closed;
     response.on('close', () => closed.abort());
-    response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
+    response.writeHead(200, {
+      'content-type': 'text/event-stream',
+      'cache-control': 'no-store',
+      'x-accel-buffering': 'no',
+    });
     response.flushHeaders();
 
     const lastEventId = String(request.headers['last-event-id']);

@@ -62,6 +62,7 @@ test('a browser gets each change once, or the whole state if the history does no
     const headers = lastId === undefined ? {} : { 'last-event-id': lastId };
     const request = get({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, headers });
     const [input] = (await once(request, 'response')) as [IncomingMessage];
+    expect(input.headers['x-accel-buffering']).toBe('no');
     await meanwhile?.();
     const lines: string[] = [];
     for await (const line of createInterface({ input })) if (lines.push(line) === 4 * count) break;

@@ -1,5 +1,5 @@
 /** Starts `quorate console` as a user does, and talks to it as its page does. */
-import { vi } from 'vitest';
+import { expect, vi } from 'vitest';
 import type { Action, Listing, Update } from '../../src/console/page/messages.ts';
 import { type Folder, patient, type Run } from '../command.ts';
 
@@ -50,7 +50,10 @@ export class RunningConsole {
 
   /** Follows the stream of updates until one fulfils the condition. */
   async until(holds: (update: Update) => boolean): Promise<Update> {
-    const { body } = await fetch(`${this.url}updates`, { signal: AbortSignal.timeout(patient.timeout) });
+    const { body, headers } = await fetch(`${this.url}updates`, {
+      signal: AbortSignal.timeout(patient.timeout),
+    });
+    expect(headers.get('x-accel-buffering')).toBe('no');
     let unread = '';
     for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
       const lines = (unread + chunk).split('\n');

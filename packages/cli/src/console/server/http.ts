@@ -81,7 +81,8 @@ export function errorLine(error: unknown): string {
 }
 
 function stream(site: Site, response: ServerResponse): void {
-  response.writeHead(200, { 'content-type': 'text/event-stream' }).write('retry: 1000\n\n');
+  response.writeHead(200, { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
+  response.write('retry: 1000\n\n');
   const unsubscribe = site.subscribe((update) => {
     if (response.writableLength > backlogBytesMax) response.destroy();
     else response.write(`data: ${JSON.stringify(update)}\n\n`);
