@@ -17,7 +17,6 @@ import payment from '../saga/payment.ts';
 import stock from '../saga/stock.ts';
 import { openReports } from './cancel-job.ts';
 import club from './club.ts';
-import debt from './debt.ts';
 import { accountModules, openAccounts, partitionOf } from './partitions.ts';
 import reminders, { notifyUrl } from './reminders.ts';
 import report from './report.ts';
@@ -46,21 +45,21 @@ async function valuesOf<Value>(entries: AsyncIterable<[unknown, Value]>): Promis
 }
 
 test('a retried request gets the same answer, even if that was a refusal', () =>
-  simulate({ debt }, async (cluster) => {
-    const debts = await DurableActors.open(cluster, 'debt', debt);
-    await debts.at('ada').charge(300);
+  simulate({ account }, async (cluster) => {
+    const accounts = await DurableActors.open(cluster, 'account', account);
+    await accounts.at('ada').charge(300);
     const pay = await paymentRoute(cluster);
     const headers = { 'idempotency-key': 'one' };
     expect(await pay('ada', 100, headers)).toEqual({ status: 200, owed: 200 });
-    await cluster.faults.kill(await cluster.leader('debt'));
+    await cluster.faults.kill(await cluster.leader('account'));
     expect(await pay('ada', 100, headers)).toEqual({ status: 200, owed: 200 });
     expect(await pay('ada', 50, headers)).toEqual({ status: 422 });
-    expect(await pay('ada', 900, { 'idempotency-key': 'two' })).toEqual({ status: 400, owed: 200 });
-    await debts.at('ada').charge(800);
-    expect(await pay('ada', 900, { 'idempotency-key': 'two' })).toEqual({ status: 400, owed: 200 });
+    expect(await pay('ada', 900, { 'idempotency-key': 'two' })).toEqual({ status: 400, excess: 700 });
+    await accounts.at('ada').charge(800);
+    expect(await pay('ada', 900, { 'idempotency-key': 'two' })).toEqual({ status: 400, excess: 700 });
     expect(await pay('ada', 50, { 'idempotency-key': '' })).toEqual({ status: 400 });
     expect(await pay('ada', 50, {})).toEqual({ status: 400 });
-    expect(await debts.get('ada')).toEqual({ owed: 1_000 });
+    expect(await accounts.get('ada')).toEqual({ owed: 1_000 });
   }));
 
 test('a workflow outlasts a wait that times out, and a later wait gets its result', () =>

@@ -32,6 +32,8 @@ export interface AppCalls {
   readTally(tally: Tally, call: Call): number;
   /** @returns the number of the order */
   placeOrder(call: Call & { idempotencyKey?: string }): number;
+  /** It always fails with a rejection, whose message has the count of the orders. */
+  declineOrder(call: Call & { idempotencyKey: string; keepsRejection?: boolean }): never;
   leadOrders(member: string, call: Call): undefined;
   /** Waits for a message, its reply and a job. @returns 1 if they have succeeded */
   shipOrder(id: string, call: Call): number;

@@ -28,7 +28,7 @@ export interface Release {
   readonly inspectsActors?: boolean;
 }
 
-export const previous: Release = {
+export const lastWithoutKeptRejections: Release = {
   name: '0.7.0',
   commit: '0ebe3a52',
   level: 5,
@@ -37,6 +37,8 @@ export const previous: Release = {
   hasSqlTransactions: true,
   inspectsActors: true,
 };
+
+export const previous: Release = lastWithoutKeptRejections;
 
 export const lastWithoutRows: Release = {
   name: '0.5.0',

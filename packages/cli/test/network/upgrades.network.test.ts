@@ -88,6 +88,7 @@ const hasNewFormat =
 const wayBackAfterwards = hasNewFormat ? 'only from a backup' : `possible, to Quorate ${previous.name}`;
 
 const firstVersionWithKeys = 2 ** 30 + 2;
+const firstVersionWithRejections = 2 ** 30 + 3;
 
 /**
  * Two calls have one idempotency key. If the old release has no keys, they wait through the whole rollout. If a member
@@ -111,6 +112,9 @@ async function beginOrders(deployment: Deployment, oldClient: Machine, newClient
     expect(await placeWithKey(3_000)).toMatchObject({ code: 'ERR_UPGRADE_PENDING' });
   else expect(await placeWithKey(timeoutMs)).toEqual({ ok: true, result: keyedCount });
   const waiting = [placeWithKey(3_600_000), placeWithKey(3_600_000)];
+  const decline = (timeoutMs: number) =>
+    newClient.child?.call('declineOrder', { timeoutMs, idempotencyKey: 'declined', keepsRejection: true });
+  const declining = decline(3_600_000);
   return {
     placeWithoutKey,
     /** A new leader logs traces for old followers, and an old one gets them in calls and messages. */
@@ -131,10 +135,22 @@ async function beginOrders(deployment: Deployment, oldClient: Machine, newClient
       await placeWithoutKey();
       await expectVersion(version);
     },
+    async expectRejectionsWaiting(): Promise<void> {
+      if (version < firstVersionWithRejections)
+        expect(await decline(3_000)).toMatchObject({ code: 'ERR_UPGRADE_PENDING' });
+    },
     async expectKeysKept(): Promise<void> {
       await expectVersion(newest.actorsVersion);
       const answers = [...(await Promise.all(waiting)), await placeWithKey(timeoutMs)];
       expect(answers).toEqual(Array(3).fill({ ok: true, result: keyedCount ?? ++count }));
+      const declined = await declining;
+      expect(declined).toMatchObject({ code: 'ERR_COMMAND_FAILED' });
+      await placeWithoutKey();
+      expect(await decline(timeoutMs)).toEqual(declined);
+      if (version >= firstVersionWithKeys)
+        expect(
+          await oldClient.child?.call('declineOrder', { timeoutMs, idempotencyKey: 'declined' }),
+        ).toEqual(declined);
     },
   };
 }
@@ -217,6 +233,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       expect(await newClient.child?.call('trace')).toMatchObject({
         result: expect.arrayContaining(['tally.raise', ...(orders ? ['orders.place', 'orders.ship'] : [])]),
       });
+      await orders?.expectRejectionsWaiting();
       for (const member of members.filter(isOld))
         await restart(member, { quorate: 'current' }, async () => {
           expect(await deployment.inForce()).toEqual(before);

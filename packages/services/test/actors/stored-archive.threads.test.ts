@@ -4,6 +4,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { expect, test } from 'vitest';
+import { debtsModule, expectStoredRejections } from '../contract/kept-rejections.ts';
 import { Children } from '../processes/child.ts';
 import {
   expectWhole,
@@ -56,5 +57,16 @@ test.for(['archive-keys', 'archive-0.5.0', 'backup-0.5.0', 'archive-0.7.0', 'bac
       expect(await removed.note(note)).toBe(1);
     }
     await expectWhole(cluster);
+  },
+);
+
+test.for(['rejections', 'backup-rejections'])(
+  'the keys in %s still have their rejections',
+  async (name, { onTestFinished }) => {
+    const storage = { directory: join(new Children(onTestFinished).folder, 'data') };
+    if (name.startsWith('backup')) await Cluster.restore(join(stored, name), storage);
+    else cpSync(join(stored, name), storage.directory, { recursive: true });
+    await using cluster = await Cluster.start({ nodes: 1, stateMachines: { debts: debtsModule }, storage });
+    await expectStoredRejections(cluster);
   },
 );

@@ -79,3 +79,13 @@ export async function expectKeptRejections(one: GroupSource, other: GroupSource)
   expect(await errorOf(there.at('ada', keeping('present')).pay(11))).toEqual(present);
   expect(await ids()).toEqual([]);
 }
+
+/** For the data of `actors/stored-data/write-rejections.mjs`. */
+export async function expectStoredRejections(cluster: GroupSource): Promise<void> {
+  await using actors = await openDebts(cluster);
+  expect(await actors.get('ada', patient)).toBeUndefined();
+  await actors.at('ada', patient).charge(10);
+  for (const key of ['snapshot', 'log'])
+    expect(await errorOf(actors.at('ada', keeping(key)).pay(5))).toMatchObject(overpaid(5n));
+  await actors.at('ada', patient).close();
+}

@@ -133,6 +133,7 @@ const functions = {
     orders ??= openOrders();
     return (await orders).at('one', call).place();
   },
+  declineOrder: async (call) => (await orders).at('one', call).decline(),
   async leadOrders(member, call) {
     await (
       await cluster.openGroup('orders', { ...call, stateMachine: 'orders', version: 2 ** 30 })

@@ -6,6 +6,10 @@ export default defineDurableActor({
   tasks: { ship: new URL('./ship.mjs', import.meta.url) },
   methods: {
     place: ({ state }) => ++state.count,
+    /** The error of a validator becomes a rejection. The oldest releases lack `defineRejection`. */
+    decline({ state }) {
+      throw Object.assign(new Error(`declined at ${state.count}`), { issues: [{ message: 'declined' }] });
+    },
     /** Places the order after a message to another group, its reply, and a job. */
     ship: ({ id, send }) => send('parcels', id, { reply: 'packed' }).place(),
   },

@@ -1,0 +1,33 @@
+/**
+ * Writes rejections that are kept with their keys, for later versions to open: one in a snapshot, and one in the log
+ * behind it. The first build with that format has run this:
+ *
+ *     node write-rejections.mjs rejections backup-rejections
+ */
+import { Cluster } from '@quorate/consensus';
+import { DurableActors } from '@quorate/services';
+import debts from '../debts.mjs';
+
+const [directory, backup] = process.argv.slice(2);
+const stateMachines = { debts: new URL('../debts.mjs', import.meta.url) };
+const patient = { timeoutMs: 60_000 };
+
+async function write(idempotencyKey) {
+  const cluster = await Cluster.start({
+    stateMachines,
+    nodes: 1,
+    storage: { directory },
+    segmentBytes: 32_768,
+  });
+  const actors = await DurableActors.open(cluster, 'debts', debts, patient);
+  await actors
+    .at('ada', { ...patient, idempotencyKey, keepsRejection: true })
+    .pay(5)
+    .catch(({ details }) => console.log(details));
+  return cluster;
+}
+
+await (await write('snapshot')).stop();
+await (await write('log')).backup(backup, patient);
+// Stopping the cluster would write another snapshot. The lock files that remain are not stored.
+process.exit();
