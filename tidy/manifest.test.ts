@@ -61,7 +61,8 @@ test('`@quorate/consensus` is `quorate`, and each other library is a subpath of 
     Object.entries(one.manifest.exports ?? {}).flatMap(([subpath, targets]) => {
       // The internals of the other packages are reached by relative imports only.
       if (subpath === './sql/internal' || (subpath === './internal' && one.name !== 'consensus')) return [];
-      const isAtTop = one.name === 'consensus' || /\/(adapters|embed)\//.test(targets['default'] ?? '');
+      const isAtTop =
+        one.name === 'consensus' || /\/(adapters|embed|http|browser)\//.test(targets['default'] ?? '');
       const entry = isAtTop ? subpath : `./${one.name}${subpath.slice(1)}`;
       return [[entry, fromRoot(one.name, targets)] as const];
     }),

@@ -1,0 +1,10 @@
+/**
+ * The typed client of `quorate/http`. It imports nothing, and runs in browsers and in Node.
+ *
+ * @module
+ */
+
+export type { RequestOptions } from './calls.ts';
+export { type Client, connect, type Remote } from './connect.ts';
+export { type ConnectOptions, RequestError } from './exchange.ts';
+export type { Snapshot, Store } from './stores.ts';

@@ -1,0 +1,67 @@
+/** Errors as problem details (RFC 9457). Only the texts of this folder, of schemas and of listed rejections get out. */
+import { STATUS_CODES } from 'node:http';
+import { type ErrorCode, hasCode } from '@quorate/core';
+import type { Rejection } from './listing.ts';
+
+/** It is thrown, but is no `Error`, because a stack for each refused request would be wasted work. */
+export class Problem {
+  readonly title: string | undefined;
+  readonly status: number;
+  readonly code: string;
+  readonly detail: string;
+  readonly details: object | undefined;
+
+  constructor(status: number, code: string, detail: string, details?: object) {
+    this.title = STATUS_CODES[status];
+    this.status = status;
+    this.code = code;
+    this.detail = detail;
+    this.details = details;
+  }
+}
+
+export const malformed = (detail: string, status = 400) => new Problem(status, 'ERR_VALUE_INVALID', detail);
+export const notFound = () => new Problem(404, 'ERR_NOT_FOUND', 'Nothing is here.');
+export const unavailable = (code: ErrorCode = 'ERR_NO_QUORUM') =>
+  new Problem(503, code, 'This request has had no effect. Try again.');
+
+const transientCodes = [
+  'ERR_NO_QUORUM',
+  'ERR_OVERLOADED',
+  'ERR_STOPPED',
+  'ERR_UPGRADE_PENDING',
+  'ERR_DISK_FULL',
+] as const;
+
+const isLate = (error: unknown) => hasCode(error, 'ERR_OUTCOME_UNKNOWN') || hasCode(error, 'ERR_ASK_TIMEOUT');
+
+/**
+ * Explains an error of any step, including the app's own functions, which may use the cluster too.
+ * @returns undefined for an error that the app has to hear of
+ */
+export function problemOf(error: unknown): Problem | undefined {
+  if (error instanceof Problem) return error;
+  if (isLate(error) || hasCode(error, 'ERR_SESSION_EXPIRED')) return unavailable();
+  const cause: unknown = hasCode(error, 'ERR_COMMAND_FAILED') ? Object(error).details : error;
+  const code = transientCodes.find((code) => hasCode(cause, code));
+  return code && unavailable(code);
+}
+
+export function problemOfRejection(error: unknown, rejections: readonly Rejection[]): Problem | undefined {
+  const found = rejections.map((rejection) => rejection.from(error)).find(Boolean);
+  return found && new Problem(422, found.code, found.message, found.details);
+}
+
+/** Explains the errors that say something about the request only if the requested call itself has thrown them. */
+export function problemOfCall(error: unknown): Problem | undefined {
+  if (isLate(error)) {
+    const detail = 'The call may have taken effect. Repeat it with the same Idempotency-Key.';
+    return new Problem(504, 'ERR_OUTCOME_UNKNOWN', detail);
+  }
+  if (hasCode(error, 'ERR_NOT_FOUND')) return notFound();
+  if (!hasCode(error, 'ERR_CONFLICT')) return undefined;
+  // The only conflict of an actor's method is that of its key. Those that `Workflows` reports name no method.
+  return Object(error).details?.method === undefined
+    ? new Problem(409, 'ERR_CONFLICT', 'The run has ended, or has another input or notice.')
+    : new Problem(422, 'ERR_CONFLICT', 'This Idempotency-Key has been used for another call.');
+}
