@@ -1,7 +1,7 @@
 /** All that durable actors know of workflows, so that an app without any loads none of their code. */
 import type { TroubledRuns } from '@quorate/consensus/internal';
 import { workflowTask } from '../format/queue-messages.ts';
-import type { InspectedActor } from './message.ts';
+import { type InspectedActor, isCall } from './message.ts';
 
 /** This actor of a workflow's group is no run. It lists the runs that need attention. A stored format. */
 export const troublesId = '\0troubles';
@@ -11,6 +11,11 @@ export const nonceKey: unique symbol = Symbol.for('quorate.nonce');
 
 export function isWorkflow(tasks: Iterable<string | URL>): boolean {
   return [...tasks].some((task) => String(task) === workflowTask);
+}
+
+/** This call of a run keeps the lease of a direct turn, so it must not wait behind the app's calls. */
+export function isRenewal(command: unknown): boolean {
+  return isCall(command) && command[2] === 'renew';
 }
 
 /** @param actor the one with `troublesId`, which exists only while it lists a run */

@@ -19,6 +19,7 @@ export interface AppCode {
   readonly workflows: ReadonlyMap<string, WorkflowDefinition>;
   readonly tasks: Readonly<Record<string, URL>>;
   readonly jobs: JobsOptions;
+  readonly workflowOptions: Settings['workflowOptions'];
 }
 
 /**
@@ -73,6 +74,7 @@ export async function loadCode(
     actors,
     workflows,
     jobs: jobsOptionsOf(settings, built),
+    workflowOptions: settings.workflowOptions,
     tasks: Object.fromEntries(Object.keys(settings.tasks).map((key) => [key, built.urlOf('tasks', key)])),
   };
 }

@@ -9,6 +9,7 @@ import { checkFlag } from '../format/limits.ts';
 import type { Jobs, JobsOptions } from '../jobs/jobs.ts';
 import type { TaskDefinition, TaskUrl } from '../jobs/task.ts';
 import type { WorkflowDefinition } from '../workflows/definition.ts';
+import type { WorkflowsOptions } from '../workflows/run-api.ts';
 import type { Workflows } from '../workflows/workflows.ts';
 import { type CheckedBuildOptions, checkBuildOptions } from './build/build-modules.ts';
 
@@ -24,6 +25,8 @@ export interface EmbedOptions<Actors = unknown, Tasks = unknown, Flows = unknown
   readonly tasks?: Tasks;
   /** The definitions of workflows. Each key is the name of the group, and of its module in `folder`. */
   readonly workflows?: Flows;
+  /** The options of `Workflows.open`, for all workflows. */
+  readonly workflowOptions?: WorkflowsOptions;
   /** The state machines of named groups, for `Cluster.openGroup`: definitions with keys as in `actors`, or URLs. */
   readonly stateMachines?: Readonly<Record<string, URL | { readonly version: number }>>;
   /** The folder of the modules, relative to the working directory. Default: `'actors'`. */
@@ -104,6 +107,7 @@ export const moduleKinds = ['actors', 'tasks', 'workflows', 'stateMachines'] as 
 export interface Settings extends Readonly<Record<(typeof moduleKinds)[number], Definitions>> {
   readonly cluster: Omit<ClusterOptions, 'stateMachines'>;
   readonly jobs: JobsOptions;
+  readonly workflowOptions: WorkflowsOptions;
   readonly build: CheckedBuildOptions;
   readonly reload: boolean;
   /** Whether a test runner has started the process, and the app has left `reload` to its default. */
@@ -111,7 +115,15 @@ export interface Settings extends Readonly<Record<(typeof moduleKinds)[number], 
 }
 
 const optionNames = [
-  ...new Set([...moduleKinds, 'folder', 'external', 'jobs', 'reload', ...clusterOptionNames]),
+  ...new Set([
+    ...moduleKinds,
+    'folder',
+    'external',
+    'jobs',
+    'workflowOptions',
+    'reload',
+    ...clusterOptionNames,
+  ]),
 ];
 
 /**
@@ -131,10 +143,13 @@ export function settingsOf(options: EmbedOptions): Settings {
     folder,
     external,
     jobs = {},
+    workflowOptions = {},
     reload = process.env['NODE_ENV'] === 'development',
     ...cluster
   } = options;
   checkFlag('reload', reload);
+  if (typeof workflowOptions !== 'object' || workflowOptions === null)
+    throw optionInvalid('workflowOptions', workflowOptions, 'an object with the options of Workflows.open');
   return {
     actors: definitionsOf('actors', actors),
     tasks: definitionsOf('tasks', tasks),
@@ -142,6 +157,7 @@ export function settingsOf(options: EmbedOptions): Settings {
     stateMachines: definitionsOf('stateMachines', stateMachines),
     cluster,
     jobs,
+    workflowOptions,
     build: checkBuildOptions({ folder, external }),
     reload,
     isTest: options.reload === undefined && isUnderTestRunner(),

@@ -147,7 +147,12 @@ function textOf(settings: Settings): string {
   const keys = moduleKinds.map((kind) =>
     Object.entries(settings[kind]).map(([key, value]) => [key, value instanceof URL && value.href]),
   );
-  return JSON.stringify([keys, { ...settings.cluster, log: undefined }, settings.jobs]);
+  return JSON.stringify([
+    keys,
+    { ...settings.cluster, log: undefined },
+    settings.jobs,
+    settings.workflowOptions,
+  ]);
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */

@@ -124,8 +124,9 @@ export class RunningApp {
     const jobs = this.#jobs;
     const outcomes = await Promise.allSettled([
       ...Array.from(code.workflows, async ([key, definition]) => {
+        const options = { signal, ...code.workflowOptions };
         if (!this.#workflows.has(key))
-          this.#workflows.set(key, await Workflows.open(cluster, key, definition, { signal }));
+          this.#workflows.set(key, await Workflows.open(cluster, key, definition, options));
       }),
       ...Array.from(code.actors, async ([key, definition]) => {
         if (!this.#actors.has(key))

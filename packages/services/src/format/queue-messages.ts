@@ -248,6 +248,8 @@ export type QueueQuery =
   | readonly ['nextSuspect', queues: readonly string[] | null, modules: readonly string[]]
   /** Whether tasks wait, and `workBeside` would pass them all. */
   | readonly ['isHeldBack', queues: readonly string[] | null, modules: readonly string[], suspects: number]
+  /** Whether the queue is neither paused nor has a limit. */
+  | readonly ['isQueueOpen', queue: string]
   /** Answered with a list of `UnservedQueue`. */
   | readonly ['unservedQueues']
   /** Answers with one of these modules that has waiting jobs. Otherwise it waits until a worker cannot load one. */

@@ -112,6 +112,7 @@ export const callVersions: CallVersions = {
   outcomes: 8,
   unmarkedJobs: 8,
   version: 9,
+  isQueueOpen: 9,
 };
 
 /** Every release has this version. */

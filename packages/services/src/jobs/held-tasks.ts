@@ -54,7 +54,7 @@ export class HeldTasks {
   readonly #simulation: ServiceGroup['environment']['simulation'];
   readonly #outcomeBytesMax: number;
   readonly #runner: TaskRunner;
-  readonly #concurrency: number;
+  readonly #slots: () => number;
   readonly #onChange: () => void;
   readonly #onFailure: ((assignment: Assignment, failure: Failure) => void) | undefined;
   #waiting: Waiting[] = [];
@@ -76,7 +76,7 @@ export class HeldTasks {
   constructor(
     { clock, environment }: Pick<ServiceGroup, 'clock' | 'environment'>,
     runner: TaskRunner,
-    concurrency: number,
+    slots: () => number,
     onChange: () => void,
     onFailure?: (assignment: Assignment, failure: Failure) => void,
   ) {
@@ -84,7 +84,7 @@ export class HeldTasks {
     this.#simulation = environment.simulation;
     this.#outcomeBytesMax = environment.commandBytesMax - itemBytes;
     this.#runner = runner;
-    this.#concurrency = concurrency;
+    this.#slots = slots;
     this.#onChange = onChange;
     this.#onFailure = onFailure;
   }
@@ -195,6 +195,10 @@ export class HeldTasks {
     for (const { timer } of this.#backingOff.values()) timer.cancel();
     for (const timer of this.#drainTimers) timer.cancel();
     await Promise.all(Array.from(this.#running, ({ attempt }) => attempt.outcome));
+  }
+
+  get #concurrency(): number {
+    return this.#slots();
   }
 
   get #held(): number {

@@ -25,6 +25,7 @@ import { activeTrace } from '../tracing.ts';
 import { OwnWorkers, workerDrains } from './draining.ts';
 import { replacementsOf } from './event-loop/app-tasks.ts';
 import { type Finished, JobClient, type JobOrder } from './job-client.ts';
+import { lenders } from './lent-slots.ts';
 import { Mapping } from './mapping.ts';
 import { ProcessWorker, type WorkPlan, warnOfBypassedModules } from './process-worker.ts';
 import { keepReleasingAbandonedJobs } from './queue/abandoned-jobs.ts';
@@ -211,6 +212,7 @@ export class Jobs implements AsyncDisposable {
     this.#queues = new QueueClient(lifetime, environment);
     queueClients.set(this, this.#queues);
     workerDrains.set(this, (drainMs) => this.#drainWorkers(drainMs));
+    if (workers instanceof ProcessWorker) lenders.set(this, workers.loop);
     const { process } = environment;
     this.#ownWorkers = workers instanceof ProcessWorker ? undefined : process && OwnWorkers.of(process);
     this.#ownWorkers?.use();

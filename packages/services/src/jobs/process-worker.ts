@@ -48,8 +48,8 @@ function bypasses({ replacements, queues }: WorkPlan, other: WorkPlan): boolean 
 
 export class ProcessWorker {
   readonly plan: WorkPlan;
+  readonly loop: WorkerLoop;
   readonly #cluster: ActorSource;
-  readonly #loop: WorkerLoop;
 
   constructor(cluster: ActorSource, settings: WorkerSettings, plan: WorkPlan) {
     const warn = (line: string, error?: unknown): void =>
@@ -68,15 +68,15 @@ export class ProcessWorker {
         );
     this.plan = plan;
     this.#cluster = cluster;
-    this.#loop = new WorkerLoop({ cluster, settings, queues: plan.queues, runner, warn });
+    this.loop = new WorkerLoop({ cluster, settings, queues: plan.queues, runner, warn });
     running.set(cluster.stopped, (running.get(cluster.stopped) ?? new Set<ProcessWorker>()).add(this));
   }
 
   /** Resolves when it has handed back its tasks, or has had the time for it. */
   async close(drainMs: number): Promise<void> {
-    this.#loop.drain(drainMs);
-    await inTime(this.#cluster.clock, drainMs + handBackMsMax, this.#loop.drained(), () => undefined);
-    this.#loop.stop();
+    this.loop.drain(drainMs);
+    await inTime(this.#cluster.clock, drainMs + handBackMsMax, this.loop.drained(), () => undefined);
+    this.loop.stop();
     running.get(this.#cluster.stopped)?.delete(this);
   }
 }

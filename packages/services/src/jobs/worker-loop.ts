@@ -4,20 +4,25 @@ import { RareWarnings } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { repeat } from '../client/repeat.ts';
 import { openRoot } from '../shard/layout.ts';
+import { type Lender, LentSlots, type Slot } from './lent-slots.ts';
 import { keepPlanning } from './queue/cron.ts';
+import { graceMs } from './task-runner.ts';
 import { Wakeup } from './wakeup.ts';
 import { readyQueryOf, Worker, type WorkerParts } from './worker.ts';
 
-export type WorkerLoopParts = Omit<WorkerParts, 'root' | 'stopped' | 'failures' | 'holds'>;
+export type WorkerLoopParts = Omit<WorkerParts, 'root' | 'stopped' | 'failures' | 'holds' | 'lent'>;
 
 const retryAfterMs = 250;
 /** An occasional job finds its module loaded and its connections open, because the last thread stays for so long. */
 const threadKeptMs = 600_000;
+/** Each borrower renews a lease of its own, so this bounds what long work costs. */
+const lentMax = 128;
 
-export class WorkerLoop {
+export class WorkerLoop implements Lender {
   readonly #parts: WorkerLoopParts;
   readonly #life: Call;
   readonly #changed = new Wakeup();
+  readonly #lent: LentSlots;
   #isDrained = false;
   #worker: Worker | undefined;
   /** Whether a thread stays after the present worker. */
@@ -29,12 +34,27 @@ export class WorkerLoop {
   constructor(parts: WorkerLoopParts) {
     this.#parts = parts;
     this.#life = new Call(parts.cluster.clock, {}).endsWith(parts.cluster.stopped);
+    this.#lent = new LentSlots(parts.cluster.clock, parts.settings.ttlMs, () => {
+      this.#worker?.noteRoom();
+      this.#changed.wake();
+    });
     void this.#serve();
+  }
+
+  lend(): Slot | undefined {
+    const isOpen = !this.#isDrained && !this.#life.signal.aborted && this.#worker?.hasSpareSlot !== false;
+    const hasRoom = this.#lent.count < Math.min(this.#parts.settings.concurrency, lentMax);
+    return isOpen && hasRoom ? this.#lent.lend() : undefined;
+  }
+
+  get blockage(): string | undefined {
+    return this.#describe(this.#lent.stall);
   }
 
   /** Whether it has yet to hand back its tasks, or to end its threads. */
   get isDraining(): boolean {
-    return this.#worker?.isDraining === true || this.#isEndingThreads;
+    const awaitsSlots = this.#isDrained && this.#lent.count > 0;
+    return this.#worker?.isDraining === true || this.#isEndingThreads || awaitsSlots;
   }
 
   endWhenIdle(): void {
@@ -48,6 +68,7 @@ export class WorkerLoop {
     this.#isDrained = true;
     this.endWhenIdle();
     this.#worker?.drain(drainMs);
+    this.#lent.drain(drainMs);
   }
 
   async drained(): Promise<void> {
@@ -89,7 +110,8 @@ export class WorkerLoop {
       await root.waitFor(readyQueryOf(queues), call);
       while (this.#isDrained && !call.signal.aborted) await this.#changed.changed();
       call.throwIfAborted();
-      await this.#work(new Worker({ ...this.#parts, root, failures, holds, stopped: call.signal }));
+      const parts = { ...this.#parts, root, failures, holds, lent: this.#lent, stopped: call.signal };
+      await this.#work(new Worker(parts));
     });
     await this.#endThreads();
   }
@@ -103,8 +125,9 @@ export class WorkerLoop {
     try {
       await worker.work();
     } catch (error) {
+      const cause = this.#describe(worker.stall) ?? messageOf(error);
       if (hasCode(error, 'ERR_LEASE_EXPIRED'))
-        warn('the job worker has lost its lease, so its tasks run again', this.#causeOfLoss(worker, error));
+        warn('the job worker has lost its lease, so its tasks run again', cause);
       throw error;
     } finally {
       this.#worker = undefined;
@@ -114,9 +137,11 @@ export class WorkerLoop {
     }
   }
 
-  #causeOfLoss({ blockedMs }: Worker, error: unknown): string {
-    if (blockedMs === 0) return messageOf(error);
+  /** Undefined unless the stall is recent enough to explain a lost lease. */
+  #describe({ durationMs, untilMs }: Worker['stall']): string | undefined {
     const { ttlMs, concurrency } = this.#parts.settings;
+    if (durationMs === 0 || this.#parts.cluster.clock.nowMs() - untilMs >= ttlMs + graceMs) return undefined;
+    const blockedMs = Math.round(durationMs);
     return (
       `its event loop was blocked for ${blockedMs} ms. Raise ttlMs (now ${ttlMs}). With threads: false, the computations ` +
       `of all running tasks add up, so you can also lower concurrency (now ${concurrency})`

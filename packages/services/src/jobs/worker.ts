@@ -22,9 +22,10 @@ import { LeaseKeeper } from '../lease/lease-keeper.ts';
 import { failureText } from './failure.ts';
 import { HeldTasks } from './held-tasks.ts';
 import { Isolation } from './isolation.ts';
+import type { LentSlots } from './lent-slots.ts';
 import { SkippedModules } from './queue/skipped-modules.ts';
 import { ShardedPuts } from './sharded-puts.ts';
-import { graceMs, type TaskRunner } from './task-runner.ts';
+import type { TaskRunner } from './task-runner.ts';
 import { Wakeup } from './wakeup.ts';
 import type { WorkerSettings } from './worker-settings.ts';
 
@@ -53,6 +54,7 @@ export interface WorkerParts {
   readonly failures: RareWarnings;
   /** Likewise for the jobs that it holds back. */
   readonly holds: RareWarnings;
+  readonly lent: Pick<LentSlots, 'count'>;
 }
 
 /** The query that waits until there is a task. Workers of all queues use the one that every version has. */
@@ -61,10 +63,13 @@ export function readyQueryOf(queues: WorkerParts['queues']): Query {
 }
 
 export class Worker {
+  /** The latest gap between two reviews that could have cost the lease. */
+  stall = { durationMs: 0, untilMs: 0 };
   readonly #root: ServiceGroup;
   readonly #ttlMs: number;
   readonly #warn: WorkerParts['warn'];
   readonly #failures: RareWarnings;
+  readonly #lent: WorkerParts['lent'];
   readonly #call: Call;
   readonly #wakeup = new Wakeup();
   readonly #tasks: HeldTasks;
@@ -88,10 +93,10 @@ export class Worker {
   #hasWarnedOfMemory = false;
   #idleMsMax = idleMsMax;
   #busyAtMs: number;
-  /** The latest gap between two reviews that could have cost the lease. */
-  #stall = { durationMs: 0, untilMs: 0 };
 
-  constructor({ cluster, root, runner, settings, queues, stopped, warn, failures, holds }: WorkerParts) {
+  constructor(parts: WorkerParts) {
+    const { cluster, root, runner, settings, queues, stopped, warn, failures, holds, lent } = parts;
+    this.#lent = lent;
     this.#root = root;
     this.#warn = warn;
     this.#failures = failures;
@@ -101,7 +106,7 @@ export class Worker {
     this.#tasks = new HeldTasks(
       root,
       runner,
-      settings.concurrency,
+      () => settings.concurrency - lent.count,
       () => this.#wakeup.wake(),
       (assignment, failure) => this.#noteFailure(assignment, failure),
     );
@@ -131,10 +136,15 @@ export class Worker {
     }
   }
 
-  /** For how long the event loop was blocked lately, if that can explain a lost lease; otherwise 0. */
-  get blockedMs(): number {
-    const { durationMs, untilMs } = this.#stall;
-    return this.#root.clock.nowMs() - untilMs < this.#ttlMs + graceMs ? Math.round(durationMs) : 0;
+  /** Whether a slot is free, no job waits for it, and it watches no rival. */
+  get hasSpareSlot(): boolean {
+    return !this.#mayFindTasks && !this.#isHeldBack && this.#isolation.kept === null && this.#tasks.idle > 0;
+  }
+
+  /** A slot that was lent is free again. */
+  noteRoom(): void {
+    this.#tasks.add([]);
+    this.#wakeup.wake();
   }
 
   endWhenIdle(): void {
@@ -167,7 +177,7 @@ export class Worker {
     const [call, tasks, { clock }] = [this.#call, this.#tasks, this.#root];
     for (;;) {
       call.throwIfAborted();
-      this.#isolation.startWhenDue(this.#isEmpty);
+      this.#isolation.startWhenDue(this.#isEmpty && this.#lent.count === 0);
       // A new worker would try the skipped modules immediately, and would ask for the suspects again and again.
       if (!this.#isEmpty || this.#skipped.current.length > 0 || this.#isHeldBack)
         this.#busyAtMs = clock.nowMs();
@@ -295,7 +305,7 @@ export class Worker {
       const sinceMs = clock.nowMs();
       await pause(clock, reviewEveryMs, signal);
       const untilMs = clock.nowMs();
-      if (untilMs - sinceMs > this.#ttlMs / 2) this.#stall = { durationMs: untilMs - sinceMs, untilMs };
+      if (untilMs - sinceMs > this.#ttlMs / 2) this.stall = { durationMs: untilMs - sinceMs, untilMs };
       this.#tasks.review();
       this.#isolation.review();
       this.#isReportDue = this.#tasks.hasReports;

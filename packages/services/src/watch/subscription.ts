@@ -79,8 +79,7 @@ class BufferedSubscription<Item> implements Subscription<Item>, Feed<Item> {
   constructor(lifetime: Owner, limits: CallLimits) {
     this.#slices = DeliverySlices.of(lifetime.group.clock);
     this.call = lifetime.call(limits);
-    this.call.lateError = () =>
-      new CodedError('ERR_ASK_TIMEOUT', `the watch timed out after ${limits.timeoutMs} ms`, {});
+    this.call.lateError = () => watchTimedOut(limits.timeoutMs);
     const { signal } = this.call;
     whenAborted(signal, () => {
       if (this.#hasEnded) return;
@@ -162,4 +161,8 @@ class BufferedSubscription<Item> implements Subscription<Item>, Feed<Item> {
   #wake(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
+}
+
+export function watchTimedOut(timeoutMs: number | undefined): CodedError {
+  return new CodedError('ERR_ASK_TIMEOUT', `the watch timed out after ${timeoutMs} ms`, {});
 }

@@ -7,9 +7,9 @@ import type { Reply } from '../actors/handlers.ts';
 import { isCall } from '../actors/message.ts';
 import { bytesOf, fromStored } from '../format/value.ts';
 import { begins, forClients } from './client-methods.ts';
+import { forDirectTurns, leaseTimers } from './direct-methods.ts';
 import {
   type End,
-  type Entry,
   type Event,
   failureOf,
   type Lease,
@@ -20,8 +20,9 @@ import {
   printOf,
   type Report,
   type Request,
-  type RunState,
   sleepAfter,
+  type Taken,
+  type Taker,
   type Trouble,
   type TurnInput,
   troublesId,
@@ -36,55 +37,29 @@ import {
   exists,
   holds,
   isOpen,
-  pauseStuck,
   type Run,
   remove,
   setAlarm,
   state,
   tasks,
-  tellParent,
   update,
   wake,
 } from './run-state.ts';
+import { beginTurn, closeTurn, endTurn } from './turn-state.ts';
 
 const smallResultBytesMax = 1_024;
-const firstEntries = { countMax: 16, bytesMax: 2 ** 16 };
 const wakesAtOnce = 100;
-const deadlyCode =
-  'its workers keep being lost although no step runs, so its function may loop or crash. Only a retry or a cancellation tries it again';
 
 /** These reach other actors, or speak for the code, so a client with restricted rights may not call them. */
 const forWorkersAndRuns = {
   /** @param from the number of entries that the worker has. @returns null if the job is no longer wanted */
-  begin(
-    run: Run,
-    [, runId, turn]: TurnInput,
-    worker: { readonly name: string; readonly version: number; readonly trace: string },
-    from: number,
-  ): { state: RunState; isResumed: boolean; entries: [number, Entry][] } | null {
+  begin(run: Run, [, runId, turn]: TurnInput, worker: Taker, from: number): Taken | null {
     const { state } = run;
     if (!isOpen(run, runId) || state.turn !== turn || state.job === 'none') return null;
-    const isResumed = state.job === 'begun';
-    state.isInterrupted ||= isResumed;
-    if (isResumed && state.deadly !== undefined) {
-      state.deadly = 'code';
-      return null;
-    }
-    state.job = 'begun';
-    state.epoch++;
-    update(run, { name: worker.name });
-    state.version ||= worker.version;
-    if (worker.version < state.version) state.isAhead = true;
-    else delete state.isAhead;
-    state.trace ||= worker.trace;
-    const entries: [number, Entry][] = [];
-    let bytes = 0;
-    for (const entry of run.collections.history.range(from, from + firstEntries.countMax)) {
-      bytes += 'value' in entry[1] ? bytesOf(entry[1].value ?? null) : 0;
-      if (bytes > firstEntries.bytesMax) break;
-      entries.push(entry);
-    }
-    return { state, isResumed, entries };
+    state.isInterrupted ||= state.job === 'begun';
+    if (state.job !== 'begun' || state.deadly === undefined) return beginTurn(run, worker, from);
+    state.deadly = 'code';
+    return null;
   },
 
   record(run: Run, lease: Lease, event: Extract<Event, { kind: 'settled' }>): Appended {
@@ -129,9 +104,10 @@ const forWorkersAndRuns = {
       end: { ...end, atMs: run.nowMs, ...(isSmall && { result: { value } }) },
     });
     delete run.state.undoErrors;
-    run.collections.due.clear();
+    if (run.collections.due.size > 0) run.collections.due.clear();
     run.setTimer('due', null);
     if (keepMs !== null) run.setTimer('expire', run.nowMs + keepMs);
+    if (run.state.direct !== undefined) closeTurn(run);
     return append(run, { kind: 'ended', status: end.status, value });
   },
 
@@ -165,8 +141,9 @@ const runActor = defineDurableActor({
   state,
   collections,
   tasks,
-  methods: { ...forClients, ...forWorkersAndRuns },
+  methods: { ...forClients, ...forWorkersAndRuns, ...forDirectTurns },
   timers: {
+    ...leaseTimers,
     due(run: Run) {
       let count = 0;
       for (const [alarm] of run.collections.due.range(undefined, [run.nowMs + 1])) {
@@ -200,19 +177,8 @@ const runActor = defineDurableActor({
 
     turned(run: Run, reply: Reply<Report, [runId: string, turn: number]>) {
       const { state } = run;
-      if (!exists(run) || state.runId !== reply.context[0] || state.turn !== reply.context[1]) return;
-      state.job = 'none';
-      state.epoch++;
-      // The end is an entry of its own, because the history and the message together could exceed the limit of one.
-      if (state.end !== null) return tellParent(run);
-      delete state.stuckUndo;
-      if (state.deadly === 'code') return pauseStuck(run, deadlyCode);
-      if (reply.ok && reply.value !== null) return takeReport(run, reply.value);
-      state.isInterrupted = true;
-      if (reply.ok) update(run, { status: 'waiting', problem: '' });
-      else if (reply.error.code === 'ERR_LEASE_EXPIRED') state.deadly = 'steps';
-      else return pauseStuck(run, `its job has ended: ${reply.error.message}`);
-      wake(run);
+      if (exists(run) && state.runId === reply.context[0] && state.turn === reply.context[1])
+        endTurn(run, reply);
     },
   },
 });
@@ -231,33 +197,4 @@ function withClientsConfined<Definition extends StateMachineDefinition>(definiti
       typeof command[2] === 'string' &&
       Object.hasOwn(forClients, command[2]),
   };
-}
-
-function takeReport(run: Run, report: NonNullable<Report>): void {
-  const { state } = run;
-  if (report.taken !== undefined) state.taken = report.taken;
-  if (report.undoErrors !== undefined) update(run, { undoErrors: report.undoErrors });
-  if ('problem' in report) {
-    const { stuckUndo } = report;
-    if (stuckUndo !== undefined) state.stuckUndo = stuckUndo;
-    // This turn had begun before the undo was given up.
-    if (stuckUndo !== undefined && stuckUndo === state.skippedUndo) wake(run);
-    else pauseStuck(run, report.problem);
-    return;
-  }
-  if (report.seen > 0) {
-    state.isInterrupted = false;
-    delete state.deadly;
-  }
-  if (report.needless !== undefined) {
-    for (const alarm of report.needless) run.collections.due.delete(alarm);
-    state.hasDroppedAlarms = true;
-    armDue(run);
-  }
-  // A rollback can take back the end of a scope. An alarm has not gone off if the code has seen the whole history.
-  if (report.seen === state.length)
-    for (const [atMs, key] of report.needed ?? [])
-      if (!run.collections.due.has([atMs, key])) setAlarm(run, key, atMs);
-  update(run, { status: 'waiting', problem: '', waitingFor: report.waitingFor });
-  if (report.seen < state.length) wake(run);
 }

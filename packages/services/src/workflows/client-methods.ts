@@ -22,8 +22,8 @@ import { appendAndWake, exists, type Run, remove, wake } from './run-state.ts';
 /** What a call of a client has found. */
 export type Verdict = 'ok' | 'absent' | 'conflict';
 
-type ClientsStart = [runId: string, print: string, value: Payload, trace: string, version?: number];
-type ClientsNotice = [key: string, print: string, value: Payload];
+export type ClientsStart = [runId: string, print: string, value: Payload, trace: string, version?: number];
+export type ClientsNotice = [key: string, print: string, value: Payload];
 
 export const conflicts = {
   start: 'has been started with another input',

@@ -8,8 +8,10 @@ import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { checkFlag, invalid } from '../format/limits.ts';
 import { workflowQueueOf, workflowTask } from '../format/queue-messages.ts';
 import { Jobs, queueClientOf } from '../jobs/jobs.ts';
+import { lenders } from '../jobs/lent-slots.ts';
 import { defineTask } from '../jobs/task.ts';
 import runActor from './actor.ts';
+import { DirectTurns } from './direct-turns.ts';
 import type { WorkflowsOptions } from './run-api.ts';
 import type { TurnInput } from './run-format.ts';
 import { patient, type RunActors } from './run-reader.ts';
@@ -23,15 +25,18 @@ export interface Opened {
   readonly worker: RunWorker;
   readonly starter: RunStarter;
   readonly jobs?: Jobs;
+  readonly direct?: DirectTurns;
 }
 
 export async function openRuns(
   cluster: ActorSource,
   name: string,
   code: WorkflowCode,
-  { work = true, concurrency = 100, ttlMs, ...limits }: WorkflowsOptions,
+  { work = true, eager = false, concurrency = 100, ttlMs, ...limits }: WorkflowsOptions,
 ): Promise<Opened> {
   checkFlag('work', work);
+  checkFlag('eager', eager);
+  if (eager && !work) throw invalid('eager', eager, 'false, because the option work is false');
   const { warn, nonce, moduleOf, restriction } = environmentOf(cluster);
   const module = moduleOf?.(name);
   if (module?.startsWith('file:') && !module.endsWith('/workflows/actor.js'))
@@ -43,11 +48,10 @@ export async function openRuns(
     throw new CodedError('ERR_NOT_ALLOWED', line, { name });
   }
   const services = isRestricted ? undefined : await servicesWithWorkflows(cluster, limits);
-  const keepsFullFailures = async (): Promise<boolean> =>
-    services !== undefined && (await hasVersion9(services));
+  const isVersion9 = async (): Promise<boolean> => services !== undefined && (await hasVersion9(services));
   const partsOn = (runs: RunActors): Opened => ({
-    worker: new RunWorker({ name, code, clock: cluster.clock, warn, keepsFullFailures }, runs),
-    starter: new RunStarter(runs, nonce()),
+    worker: new RunWorker({ name, code, clock: cluster.clock, warn, keepsFullFailures: isVersion9 }, runs),
+    starter: new RunStarter(nonce()),
   });
   // Opening the actors first leaves no worker behind if their module is missing.
   const plain = await DurableActors.open(cluster, name, runActor, limits);
@@ -61,7 +65,8 @@ export async function openRuns(
   const task = defineTask(async (input: TurnInput | Tick, { signal, jobId = '' }) => {
     const { worker, starter } = await opened;
     if (!('version' in input)) return await worker.run(input, signal);
-    await starter.start(runIdOfTick(name, jobId), input.input, input.version, { ...patient, signal });
+    const run = worker.runs.at(runIdOfTick(name, jobId), { ...patient, signal });
+    await run.start(...starter.argumentsFor(input.input, input.version));
     return null;
   });
   const queue = workflowQueueOf(name);
@@ -82,7 +87,11 @@ export async function openRuns(
     await jobs.close().catch(() => undefined);
     throw error;
   });
-  return { ...parts, jobs };
+  const lender = lenders.get(jobs);
+  if (!eager || lender === undefined || services === undefined) return { ...parts, jobs };
+  const direct = new DirectTurns({ name, worker: parts.worker, lender, services, isSupported: isVersion9 });
+  await direct.checkSupport();
+  return { ...parts, jobs, direct };
 }
 
 /**

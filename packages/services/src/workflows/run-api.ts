@@ -6,6 +6,11 @@ import type { ScheduleOptions } from '../jobs/queue/queue-options.ts';
 export interface WorkflowsOptions extends CallOptions {
   /** With `false`, this process only starts and reads runs, and needs rights only to the workflow's group. Default: `true`. */
   readonly work?: boolean | undefined;
+  /**
+   * With `true`, this process continues a run itself when it has called `start`, `notify` or `append`, and has a free slot.
+   * That saves the job, but no longer spreads the runs over idle processes. Default: `false`.
+   */
+  readonly eager?: boolean | undefined;
   /** How many runs this process works on at a time. Runs that wait do not count. Default: 100. */
   readonly concurrency?: number | undefined;
   /** After this long, the steps of a process that has died continue elsewhere. The default is that of jobs. */

@@ -8,8 +8,9 @@ import { callOptionsOf } from '../client/service-group.ts';
 import { checkFlag, checkName, invalid } from '../format/limits.ts';
 import { workerDrains } from '../jobs/draining.ts';
 import { drainMsOf, Jobs } from '../jobs/jobs.ts';
-import type { Subscription } from '../watch/subscription.ts';
-import { conflicts, type Verdict } from './client-methods.ts';
+import { type Subscription, watchTimedOut } from '../watch/subscription.ts';
+import { type ClientsNotice, conflicts } from './client-methods.ts';
+import type { Answer, Cause } from './direct-methods.ts';
 import { errorOf } from './failures.ts';
 import { type Opened, openRuns } from './open-runs.ts';
 import type {
@@ -32,7 +33,7 @@ import {
 import { eventOf, readInfo } from './run-info.ts';
 import type { RunActors } from './run-reader.ts';
 import { followHistory, watchRun } from './run-watch.ts';
-import type { RunWorker } from './run-worker.ts';
+import { type Finished, isFinished, type RunWorker } from './run-worker.ts';
 import { schedule, unschedule } from './schedules.ts';
 import { codeOf } from './workflow-code.ts';
 
@@ -55,6 +56,7 @@ export class RunClient {
   readonly #worker: RunWorker;
   readonly #jobs: Jobs | undefined;
   readonly #starter: Opened['starter'];
+  readonly #direct: Opened['direct'];
 
   static async open(
     cluster: ActorSource,
@@ -75,7 +77,7 @@ export class RunClient {
     cluster: ActorSource,
     name: string,
     version: number,
-    { worker, starter, jobs }: Opened,
+    { worker, starter, jobs, direct }: Opened,
   ) {
     this.#cluster = cluster;
     this.#name = name;
@@ -84,27 +86,28 @@ export class RunClient {
     this.#worker = worker;
     this.#jobs = jobs;
     this.#starter = starter;
+    this.#direct = direct;
   }
 
   at(id: string, given: WorkflowRunOptions): WorkflowRun {
     // The other calls are safe to repeat without a key.
     const { idempotencyKey, ...options } = { ...given };
     const run = () => this.#runs.at(checkId(id), options);
-    const expectOk = (verdict: Verdict, conflict = ''): void => {
+    const directly = (cause: Cause) => this.#direct?.call(checkId(id), cause, options);
+    const expectOk = (verdict: Answer, conflict = ''): void => {
       if (verdict === 'absent') throw this.#notFound(id);
       if (verdict === 'conflict') throw this.#conflict(id, conflict);
     };
     return {
-      start: async (input) =>
-        expectOk(
-          await this.#starter.start(checkId(id), toPayload(input), this.#version, options),
-          conflicts.start,
-        ),
+      start: async (input) => {
+        const args = this.#starter.argumentsFor(toPayload(input), this.#version);
+        expectOk(await (directly(['start', args]) ?? run().start(...args)), conflicts.start);
+      },
       notify: async (name, value) => {
         checkName('name', name, 1, labelBytesMax);
         const payload = toPayload(value);
-        const verdict = await run().notify(name, printOf(fromPayload(payload)), payload);
-        expectOk(verdict, conflicts.notify(name));
+        const args: ClientsNotice = [name, printOf(fromPayload(payload)), payload];
+        expectOk(await (directly(['notify', args]) ?? run().notify(...args)), conflicts.notify(name));
       },
       append: (name, value) => this.#append(id, name, value, { ...options, idempotencyKey }),
       cancel: async () => expectOk(await run().cancel()),
@@ -195,6 +198,10 @@ export class RunClient {
     using call = new Call(this.#worker.clock, { ...limits, timeoutMs: timeoutMsOf(limits) });
     for (;;) {
       try {
+        // The answer of `take` would be kept under the key, and a repetition would get the same lease.
+        const direct = idempotencyKey === undefined ? this.#direct : undefined;
+        const round = direct?.call(checkId(id), ['append', [name, copy]], call.remaining());
+        if (round !== undefined) return Number(await round);
         return await this.#runs.at(checkId(id), { ...call.remaining(), idempotencyKey }).append(name, copy);
       } catch (error) {
         if (!hasCode(error, 'ERR_COMMAND_FAILED')) throw error;
@@ -232,9 +239,16 @@ export class RunClient {
   }
 
   async #result(id: string, options: CallOptions): Promise<unknown> {
-    const states = this.#runs.watch(checkId(id), options);
+    timeoutMsOf(options);
     using call = new Call(this.#worker.clock, options);
-    let runId: string | undefined;
+    call.lateError = () => watchTimedOut(options.timeoutMs);
+    // The caller has just given this worker the run, so waiting for that turn needs no read.
+    const own = this.#direct?.justTaken(checkId(id));
+    const ownEnd = own && (await call.unlessAborted(() => own.end));
+    if (ownEnd !== undefined && isFinished(ownEnd)) return this.#resultOf(id, ownEnd);
+    const hasWaited = own !== undefined && options.timeoutMs !== undefined;
+    const states = this.#runs.watch(checkId(id), hasWaited ? call.remaining() : options);
+    let runId = own?.runId;
     for await (const state of states) {
       runId ??= state?.runId;
       if (state === undefined || state.runId !== runId) throw this.#notFound(id);
@@ -247,11 +261,14 @@ export class RunClient {
       // Waiting for a turn in this process saves a read for each step. If the call is aborted, the watch says why.
       const turn = this.#worker.turnOf(id);
       const finished = turn && (await call.unlessAborted(() => turn).catch(() => undefined));
-      if (finished?.runId !== state.runId) continue;
-      this.#requireCompleted(id, finished);
-      return fromPayload(finished.result);
+      if (finished?.runId === state.runId) return this.#resultOf(id, finished);
     }
     throw new CodedError('ERR_STOPPED', `the workflow "${this.#name}" has been closed`, {});
+  }
+
+  #resultOf(id: string, finished: Finished): unknown {
+    this.#requireCompleted(id, finished);
+    return fromPayload(finished.result);
   }
 
   #requireCompleted(id: string, { status, error }: End): void {

@@ -129,6 +129,27 @@ export interface RunState {
    * `code`, even such a turn has lost its worker, so there is no further one.
    */
   deadly?: 'steps' | 'code';
+  /** Set while a worker has the run without a job. */
+  direct?: Direct;
+}
+
+/** The lease of a direct turn. With the token, its caller can give back a turn that it has never learnt of. */
+export interface Direct {
+  readonly ttlMs: number;
+  readonly token: string;
+}
+
+/** What a worker tells a run when it begins a turn, and what it gets. */
+export interface Taker {
+  readonly name: string;
+  readonly version: number;
+  readonly trace: string;
+}
+
+export interface Taken {
+  readonly state: RunState;
+  readonly isResumed: boolean;
+  readonly entries: readonly [number, Entry][];
 }
 
 export type TurnInput = readonly [id: string, runId: string, turn: number, trace: string];

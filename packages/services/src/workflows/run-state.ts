@@ -67,15 +67,15 @@ export type Run = HandlerContext<{
   state: RunState;
   collections: typeof collections;
   tasks: typeof tasks;
-  timers: 'due' | 'retry' | 'expire';
+  timers: 'due' | 'retry' | 'expire' | 'late' | 'lost';
   replies: 'turned' | 'answered' | 'childStarted';
 }>;
 
 /** The position and the time of a new entry, and the end of a sleep. It is null if the caller has been fenced. */
 export type Appended = readonly [position: number, atMs: number, dueAtMs?: number] | null;
 
-/** Runs that have begun go first. Starts and timers can come in any number, so they are `later`. */
-type Urgency = 'first' | 'later';
+/** Runs that have begun go first. Starts and timers can come in any number, so they are `later`. A lost turn is `overdue`. */
+export type Urgency = 'overdue' | 'first' | 'later';
 
 /** A handler that finds no run must not leave an actor behind. */
 export function exists(run: Run): boolean {
@@ -119,7 +119,8 @@ export function wake(run: Run, urgency: Urgency = 'first'): void {
   if (state.status !== 'stuck') Object.assign(state, { status: 'running', waitingFor: [] });
   run.setTimer('retry', null);
   const input: TurnInput = [run.id, state.runId, state.turn, state.trace];
-  const priority = urgency === 'first' && state.turn % turnsInFrontMax !== 0 ? 1 : 0;
+  const priority =
+    urgency === 'overdue' || (urgency === 'first' && state.turn % turnsInFrontMax !== 0) ? 1 : 0;
   run.enqueue('turn', input, {
     ...jobOptions,
     priority,

@@ -1,4 +1,4 @@
-/** The task of a workflow's jobs. It keeps the executions of waiting runs, so that their next turns here need no replay. */
+/** Runs the turns of a workflow, with a job or without. It keeps the executions of waiting runs, so that their next turns here need no replay. */
 import type { Clock } from '@quorate/core';
 import { RareWarnings } from '@quorate/core/internal';
 import { activeTrace, traceTurn } from '../tracing.ts';
@@ -13,10 +13,11 @@ import {
   type RunState,
   requireKnownFormat,
   shortText,
+  type Taker,
   type TurnInput,
 } from './run-format.ts';
 import { newExecution, patient, type RunActors, replay } from './run-reader.ts';
-import { Turn, type TurnParts } from './turn.ts';
+import { type Begun, Turn, type TurnParts } from './turn.ts';
 import type { WorkflowCode } from './workflow-code.ts';
 
 const cachedMax = { count: 1_000, bytes: 64 * 2 ** 20 };
@@ -47,9 +48,9 @@ export interface WorkerParts {
   keepsFullFailures(): Promise<boolean>;
 }
 
-type TurnEnd = Report | Finished;
+export type TurnEnd = Report | Finished;
 
-const isFinished = (end: TurnEnd): end is Finished => end !== null && 'runId' in end;
+export const isFinished = (end: TurnEnd): end is Finished => end !== null && 'runId' in end;
 
 export class RunWorker implements TurnParts {
   readonly runs: RunActors;
@@ -88,16 +89,32 @@ export class RunWorker implements TurnParts {
     for (const id of this.#cached.keys()) this.#uncache(id);
   }
 
+  /** The task of a job. */
   async run(input: TurnInput, signal: AbortSignal): Promise<Report> {
     const [id, , , trace] = input;
-    const turn = traceTurn(this.#name, id, trace, () => this.#runTurn(input, signal));
+    const end = await this.runTurn(id, trace, async () => {
+      const askedAtMs = this.clock.nowMs();
+      const taken = await this.runs.at(id, { ...patient, signal }).begin(input, ...this.termsFor(id));
+      return taken && (await this.continueRun(id, { ...taken, askedAtMs }, signal));
+    });
+    return isFinished(end) ? null : end;
+  }
+
+  /** Traces the work, and shows it in `turnOf`. */
+  async runTurn(id: string, trace: string, work: () => Promise<TurnEnd>): Promise<TurnEnd> {
+    const turn = traceTurn(this.#name, id, trace, work);
     this.#turns.set(id, turn);
     try {
-      const end = await turn;
-      return isFinished(end) ? null : end;
+      return await turn;
     } finally {
       if (this.#turns.get(id) === turn) this.#turns.delete(id);
     }
+  }
+
+  /** The arguments with which it asks for a run. */
+  termsFor(id: string): [worker: Taker, from: number] {
+    const worker = { name: this.#name, version: this.#code.version, trace: activeTrace() ?? '' };
+    return [worker, this.#cached.get(id)?.execution.seen ?? 0];
   }
 
   /** If this worker has a turn of the run, the promise settles when that turn ends. */
@@ -121,15 +138,9 @@ export class RunWorker implements TurnParts {
     return execution;
   }
 
-  async #runTurn(input: TurnInput, signal: AbortSignal): Promise<TurnEnd> {
-    const [id] = input;
+  /** Works on a run that it has got, until the run has ended or can only wait. */
+  async continueRun(id: string, begun: Begun, signal: AbortSignal): Promise<TurnEnd> {
     const former = this.#uncache(id);
-    const worker = { name: this.#name, version: this.#code.version, trace: activeTrace() ?? '' };
-    const askedAtMs = this.clock.nowMs();
-    const begun = await this.runs
-      .at(id, { ...patient, signal })
-      .begin(input, worker, former?.execution.seen ?? 0);
-    if (begun === null) return null;
     const { state } = begun;
     requireKnownFormat(id, state);
     const terms = former?.execution.run;
@@ -138,7 +149,7 @@ export class RunWorker implements TurnParts {
         ? former
         : { execution: newExecution(this.#code, id, state, this.clock), reviewed: 0, cachedAtMs: 0 };
     const { execution } = cached;
-    const turn = new Turn(this, execution, { ...begun, askedAtMs });
+    const turn = new Turn(this, execution, begun);
     if ((await turn.work(signal)) === 'fenced') return null;
 
     const { problem = execution.problem, stuckUndo } = turn.stuck ?? {};

@@ -1,10 +1,10 @@
-/** One job of a run: it catches up with the history, and carries out wishes until the run can only wait. */
+/** One turn of a run: it catches up with the history, and carries out wishes until the run can only wait. */
 import { type Clock, CodedError } from '@quorate/core';
 import { type RareWarnings, whenAborted } from '@quorate/core/internal';
 import { failureText } from '../jobs/failure.ts';
 import { Wakeup } from '../jobs/wakeup.ts';
 import type { Execution } from './execution.ts';
-import type { Entry, Event, Failure, Lease, Outcome, RunState } from './run-format.ts';
+import type { Entry, Event, Failure, Lease, Outcome, RunState, Taken } from './run-format.ts';
 import { patient, type RunActors, replay } from './run-reader.ts';
 import type { Appended } from './run-state.ts';
 import { type Attempted, attemptStep, lostAttempt, staysStuck } from './step-attempt.ts';
@@ -25,12 +25,9 @@ export interface TurnParts {
   storable(failure: Failure): Promise<Failure>;
 }
 
-export interface Begun {
+export interface Begun extends Taken {
   /** When the worker asked to begin. */
   readonly askedAtMs: number;
-  readonly state: RunState;
-  readonly isResumed: boolean;
-  readonly entries: readonly [number, Entry][];
 }
 
 export class Turn {

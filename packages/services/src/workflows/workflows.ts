@@ -57,7 +57,7 @@ export class Workflows<Input = unknown, Result = unknown> implements AsyncDispos
     definition: WorkflowDefinition<Input, Result>,
     options: WorkflowsOptions = {},
   ): Promise<Workflows<Input, Result>> {
-    timeoutMsOf(options, ['work', 'concurrency', 'ttlMs', 'timeoutMs', 'signal']);
+    timeoutMsOf(options, ['work', 'eager', 'concurrency', 'ttlMs', 'timeoutMs', 'signal']);
     if (typeof cluster?.openGroup !== 'function')
       throw invalid('cluster', cluster, 'the result of `await Cluster.start()`');
     const own = { ...options };

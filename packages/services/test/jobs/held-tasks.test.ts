@@ -18,7 +18,12 @@ test('a thread is not idle while a series has tasks that may move to it', async 
   );
   const runner = new EventLoopRunner({ clock } as TaskHost, () => task);
   const environment = environmentOf({ stopped: new AbortController().signal });
-  const tasks = new HeldTasks({ clock, environment }, runner, 2, () => undefined);
+  const tasks = new HeldTasks(
+    { clock, environment },
+    runner,
+    () => 2,
+    () => undefined,
+  );
   let lastJob = 0;
   const add = async (inputs: readonly string[]): Promise<void> => {
     tasks.add(inputs.map((input): Assignment => [++lastJob, 0, 1, 'module', input, 0]));

@@ -247,6 +247,7 @@ const serviceQueries: readonly Query[] = [
   ['listShare', '', null, 2],
   ['size'],
   ['version'],
+  ['isQueueOpen', 'q'],
   ['layout'],
   ['transaction', [1, 7]],
   ['turn', [1, 1], true],

@@ -35,8 +35,10 @@ export class Shop<Source extends ActorSource = ActorSource> implements AsyncDisp
   readonly #processes: readonly Source[];
   readonly #actor: typeof runActor;
   readonly #opened: { close(): Promise<void> }[] = [];
+  readonly #isEager: boolean;
 
-  constructor(processes: readonly Source[], name: string, actor: object) {
+  constructor(processes: readonly Source[], name: string, actor: object, isEager = false) {
+    this.#isEager = isEager;
     this.cluster = processes[0] as Source;
     this.name = name;
     this.#processes = processes;
@@ -49,7 +51,8 @@ export class Shop<Source extends ActorSource = ActorSource> implements AsyncDisp
     { name = this.name, ...options }: WorkflowsOptions & { readonly name?: string } = {},
   ): Promise<Workflows<Input, Result>> => {
     const process = this.#processes[this.#opened.length % this.#processes.length] as Source;
-    const opened = await Workflows.open(process, name, definition, { ...patient, ...options });
+    const eager = this.#isEager && options.work !== false;
+    const opened = await Workflows.open(process, name, definition, { ...patient, eager, ...options });
     this.#opened.push(opened);
     return opened;
   };

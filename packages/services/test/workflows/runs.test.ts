@@ -13,7 +13,10 @@ import { intercepted } from '../intercept.ts';
 import { all, contract, dayMs, patient, stock } from './contract.ts';
 import { simulateShop, stateMachines } from './shop.ts';
 
-for (const [name, play] of Object.entries(contract)) test(name, () => simulateShop(play));
+for (const [name, play] of Object.entries(contract)) {
+  test(name, () => simulateShop(play));
+  test(`${name}, with eager`, () => simulateShop(play, { eager: true }));
+}
 
 const waiter = defineWorkflow({
   steps: { echo: (_, ms: number) => ms },

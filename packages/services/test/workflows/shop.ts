@@ -9,10 +9,13 @@ export const stateMachines = { ...serviceStateMachines, stock, order: runActor, 
 
 export async function simulateShop(
   play: (shop: Shop<WorkloadCluster>) => Promise<void>,
-  options: { seed?: number; faults?: boolean; nodes?: number; virtualMsMax?: number } = {},
+  {
+    eager = false,
+    ...options
+  }: { seed?: number; faults?: boolean; nodes?: number; virtualMsMax?: number; eager?: boolean } = {},
 ): Promise<void> {
   await simulateCluster({ algorithm: 'raft', seed: 1, faults: false, ...options, stateMachines }, (cluster) =>
-    play(new Shop([cluster], 'order', runActor)),
+    play(new Shop([cluster], 'order', runActor, eager)),
   );
 }
 

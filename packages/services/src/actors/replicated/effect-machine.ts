@@ -1,6 +1,12 @@
 /** The state machine of a definition without `version`. It runs no handlers, and stores what a proposer has computed. */
 import { NotYet, type WakeContext } from '@quorate/consensus';
-import { builtInKey, type EffectUser, type WallTimeUser, wallTimeKey } from '@quorate/consensus/internal';
+import {
+  builtInKey,
+  type EffectUser,
+  renewsLeaseKey,
+  type WallTimeUser,
+  wallTimeKey,
+} from '@quorate/consensus/internal';
 import { integer, text } from '@quorate/core';
 import { withActor } from '../../format/carried-trace.ts';
 import { nameSchema } from '../../state/queue/queued-job.ts';
@@ -15,6 +21,7 @@ import {
   type MailCommand,
   pagedActorsVersion,
 } from '../message.ts';
+import { isRenewal, isWorkflow } from '../workflow-marks.ts';
 import { noTimers } from './actor-table.ts';
 import { keyedOutcomeOf, outcomeOf } from './call-outcomes.ts';
 import { moverOf } from './command-shapes.ts';
@@ -109,6 +116,7 @@ export function createEffectMachine(
 
   const machine: ActorMachine<Command, WallTimeUser> = {
     ...base,
+    ...(isWorkflow(handlers.tasks.values()) && { [renewsLeaseKey]: isRenewal }),
     [builtInKey]: {
       ...base[builtInKey],
       effects,

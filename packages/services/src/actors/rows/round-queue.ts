@@ -4,6 +4,7 @@ import { messageOf } from '@quorate/core';
 import { othersWentFirst } from '../caller/call-errors.ts';
 import { type AnyCall, actorCommandKind, turnMs } from '../message.ts';
 import { keyedOutcomeOf, outcomeOf } from '../replicated/call-outcomes.ts';
+import { isRenewal } from '../workflow-marks.ts';
 import type { Backlogs } from './backlogs.ts';
 import type { Loader, Need } from './loader.ts';
 import { MailCursors } from './mail-cursors.ts';
@@ -22,6 +23,8 @@ export interface RoundQueueParts {
   readonly backlogs: Backlogs;
   readonly runner: RoundRunner;
   readonly wakes: WakeQueue;
+  /** Whether the actors are the runs of a workflow. */
+  readonly hasRuns: boolean;
   /** Called with the view of each round, after its commit. */
   readonly onRound: (view: View) => void;
   readonly pollSoon: () => void;
@@ -64,7 +67,7 @@ export class RoundQueue {
       roomFor: (run) => slowTurns.roomFor(run, parts.threads),
       threadsFor: (run) => slowTurns.threadsFor(run),
     };
-    this.#calls = new WaitingCalls(parts.host);
+    this.#calls = new WaitingCalls(parts.host, (call) => parts.hasRuns && isRenewal(call));
     this.#wakes = parts.wakes;
     this.#cursors = new MailCursors(parts.host.clock);
     this.#steps = new Steps(parts.host.clock, () => this.#step());

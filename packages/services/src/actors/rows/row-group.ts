@@ -6,6 +6,7 @@ import { type ActorQuery, type ActorView, isCall } from '../message.ts';
 import { runOf } from '../proposer/turn-exchange.ts';
 import { textOf } from '../replicated/pages/bytes.ts';
 import { handlerOf } from '../thread/ban-list.ts';
+import { isWorkflow } from '../workflow-marks.ts';
 import { Backlogs } from './backlogs.ts';
 import type { Claims } from './batch-contents.ts';
 import { isJobCommand, JobOutbox } from './job-outbox.ts';
@@ -55,6 +56,7 @@ export class RowGroup implements RowKind, Polled {
   private constructor(parts: RowGroupParts) {
     const { host } = parts;
     const backlogs = new Backlogs(parts);
+    const hasRuns = isWorkflow(parts.code.handlers.tasks.values());
     const runner = new RoundRunner({
       ...parts,
       newClaims: () => {
@@ -96,6 +98,7 @@ export class RowGroup implements RowKind, Polled {
       backlogs,
       runner,
       wakes: this.wakes,
+      hasRuns,
       onRound: (view) => this.#noteRound(view),
       pollSoon: () => parts.poller.expect(0),
       onFailure: (line) => this.noteFailure(line),

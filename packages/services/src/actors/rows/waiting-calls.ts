@@ -31,17 +31,21 @@ const neededMsMax = 1_500;
 
 export class WaitingCalls {
   readonly #host: RowHost;
+  readonly #isUrgent: (call: AnyCall) => boolean;
+  /** They go before all others. */
+  readonly #urgent = new Set<WaitingCall>();
   readonly #ordinary = new Set<WaitingCall>();
   /** A method has a line for each number of threads that its actors may use, so that only the first call has to be tried. */
   readonly #threadless = new Map<string, Set<WaitingCall>>();
   #arrivals = 0;
 
-  constructor(host: RowHost) {
+  constructor(host: RowHost, isUrgent: (call: AnyCall) => boolean) {
+    this.#isUrgent = isUrgent;
     this.#host = host;
   }
 
   get isEmpty(): boolean {
-    return this.#ordinary.size + this.#threadless.size === 0;
+    return this.#urgent.size + this.#ordinary.size + this.#threadless.size === 0;
   }
 
   /** @param roundSize how many calls the next round is going to take */
@@ -66,11 +70,11 @@ export class WaitingCalls {
       arrival: this.#arrivals++,
       bytes,
       request,
-      line: this.#ordinary,
+      line: this.#isUrgent(call) ? this.#urgent : this.#ordinary,
       lateAtMs,
     };
     if (this.#ordinary.size >= roundSize) request.awaits = othersWentFirst;
-    this.#ordinary.add(waiting);
+    waiting.line.add(waiting);
     return request.promise;
   }
 
@@ -85,6 +89,7 @@ export class WaitingCalls {
       bytes += one.bytes;
     };
     for (const one of this.#inSlowTurn(new Set(slow.actors))) take(one);
+    for (const one of this.#urgent) take(one);
     const urgent = taken.size;
     const ordinary: WaitingCall[] = [];
     for (const one of this.#ordinary) {

@@ -199,6 +199,10 @@ export class JobQueues {
         return this.#dispatcher.nextSuspect({ queues: query[1], skipped: query[2] });
       case 'isHeldBack':
         return this.#dispatcher.isHeldBack({ queues: query[1], skipped: query[2], suspects: query[3] });
+      case 'isQueueOpen': {
+        const queue = this.#table.index.queues.get(nameSchema(query[1], 'queue'));
+        return queue === undefined || !(queue.settings.paused || queue.hasLimit);
+      }
       case 'unservedQueues':
         return this.#dispatcher.unservedQueues();
       case 'waitingModule':
