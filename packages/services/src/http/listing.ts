@@ -156,7 +156,10 @@ type InputOf<How> = How extends Schema<infer Input> | WithArgs<never, infer Inpu
   : [];
 type Calls<Listed, Result> = { [Name in keyof Listed]: (...input: InputOf<Listed[Name]>) => Result };
 
-/** For each kind, its view and its methods as the client calls them. */
+/**
+ * For each kind, its view and its methods as the client calls them. The final condition drops this alias, so that the
+ * compiler can write the declaration of an exported handler without the private types of this file.
+ */
 export type Shape<App extends Opened, Actors, Flows> = {
   [Kind in keyof Actors | keyof Flows]: Kind extends keyof Actors
     ? {
@@ -173,4 +176,6 @@ export type Shape<App extends Opened, Actors, Flows> = {
           Calls<At<At<Flows, Kind>, 'notices'>, null> &
           Calls<At<At<Flows, Kind>, 'rounds'>, number>;
       };
-};
+} extends infer Plain
+  ? Plain
+  : never;
