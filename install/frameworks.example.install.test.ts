@@ -48,6 +48,28 @@ test("two instances on PostgreSQL with rows show each other's lines, and the sum
   await one.stop();
 });
 
+test("a page shows a run's status and what it waits for, and a discarded draft is not published", async () => {
+  const server = await Server.start(app, line, workshop.data());
+  const page = await visit(server.url, 'Ann');
+  await page.getByText('live', { exact: true }).waitFor();
+  async function decide(text: string, decision: string) {
+    await page.getByLabel('Message').fill(text);
+    await page.getByRole('button', { name: 'Save draft' }).click();
+    const draft = page.getByRole('article', { name: text });
+    await draft.getByText('Status: waiting for your decision').waitFor();
+    const { QUORATE_SCREENSHOT: path } = process.env;
+    if (path !== undefined) await page.screenshot({ path: path.replace(/(\.\w+)$/, '-drafts$1') });
+    await draft.getByRole('button', { name: decision }).click();
+    return draft;
+  }
+
+  await (await decide('Coffee?', 'Discard')).getByText('Status: completed, discarded').waitFor();
+  const draft = await decide('Tea?', 'Publish');
+  await draft.getByText('Status: waiting for five seconds to pass').waitFor();
+  await draft.getByText('Status: completed, published').waitFor();
+  await expect.poll(() => page.getByRole('listitem').allTextContents()).toEqual(['Ann Tea?']);
+});
+
 test('no static file has text of the actor or the task', () => {
   for (const text of ['The summary has failed', 'ListFormat(']) {
     expect(filesWith(join(app.folder, '.quorate'), text), text).not.toEqual([]);

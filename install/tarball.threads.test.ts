@@ -77,7 +77,8 @@ test.each(['chat', 'auction'])(
     copy.write('package.json', { type: 'module' });
     cpSync(join(installed, 'examples'), join(copy.folder, 'examples'), { recursive: true });
     mkdirSync(join(copy.folder, 'node_modules'));
-    symlinkSync(join(root, 'node_modules/tsx'), join(copy.folder, 'node_modules/tsx'));
+    for (const needed of ['esbuild', 'tsx', 'zod'])
+      symlinkSync(join(root, 'node_modules', needed), join(copy.folder, 'node_modules', needed));
     const args = ['--import=tsx', `examples/${name}/main.ts`, './data', '0'];
     const server = spawn(process.execPath, args, { cwd: copy.folder, stdio: ['ignore', 'pipe', 'inherit'] });
     const closed = once(server, 'close');

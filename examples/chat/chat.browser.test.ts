@@ -7,18 +7,21 @@ import { temporaryDirectory } from '../run-example.ts';
 const visit = useBrowser();
 const eventually = { timeout: 60_000 };
 
-test('a page that reconnects misses no line and repeats none', { tags: ['nightly'] }, async () => {
+test('a page shows the latest lines after a kill, and its post from the outage counts once', {
+  tags: ['nightly'],
+}, async () => {
   const directory = temporaryDirectory();
   const port = (await freeAddresses(['web']))['web']?.split(':')[1];
   const first = await serveExample('chat', directory, port);
   const lines: string[] = [];
-  const put = async (url: string, id: string, text: string): Promise<number> => {
-    const query = new URLSearchParams({ room: 'lobby', id, author: 'Grace', text });
-    return (await fetch(`${url}/lines?${query}`, { method: 'PUT' })).status;
+  const send = async (url: string, id: string, text: string): Promise<number> => {
+    const headers = { 'content-type': 'application/json', 'x-visitor': 'grace', 'idempotency-key': id };
+    const body = JSON.stringify({ author: 'Grace', text });
+    return (await fetch(`${url}/api/room/lobby/post`, { method: 'POST', headers, body })).status;
   };
   const post = async (url: string, count: number): Promise<void> => {
     for (let left = count; left > 0; left--) {
-      expect(await put(url, `${lines.length}`, `line ${lines.length}`)).toBe(204);
+      expect(await send(url, `${lines.length}`, `line ${lines.length}`)).toBe(200);
       lines.push(`Grace line ${lines.length}`);
     }
   };
@@ -29,26 +32,26 @@ test('a page that reconnects misses no line and repeats none', { tags: ['nightly
     await page.getByRole('button', { name: 'Send' }).click();
   };
   await post(first.url, 3);
-  expect(await put(first.url, '1', 'another text')).toBe(409);
-  expect([await put(first.url, '1', 'line 1'), await put(first.url, 'empty', '')]).toEqual([204, 400]);
+  expect(await send(first.url, '1', 'another text')).toBe(422);
+  expect([await send(first.url, '1', 'line 1'), await send(first.url, 'empty', '')]).toEqual([200, 400]);
   await say('<b>Hello</b>');
   lines.push('<i>Ada</i> <b>Hello</b>');
   await expect.poll(shown, eventually).toEqual(lines);
 
   await first.end('SIGKILL');
-  await expect.poll(() => page.getByRole('status').textContent(), eventually).toBe('Reconnecting…');
+  await expect.poll(() => page.getByRole('status').textContent(), eventually).toBe('Connecting…');
   await say('Is anyone there?');
-  // The page cannot reach this server, and misses more lines than a new visitor would get.
+  // The page cannot reach this server, and misses more lines than a view has.
   const hidden = await serveExample('chat', directory);
   await post(hidden.url, 60);
   await hidden.end('SIGKILL');
 
   const last = await serveExample('chat', directory, port);
   lines.push('<i>Ada</i> Is anyone there?');
-  await expect.poll(shown, eventually).toEqual(lines);
+  await expect.poll(shown, eventually).toEqual(lines.slice(-50));
   await post(last.url, 1);
   const newcomer = await visit(last.url, 'Alan');
   await expect.poll(() => shown(newcomer), eventually).toEqual(lines.slice(-50));
-  await expect.poll(shown, eventually).toEqual(lines);
+  await expect.poll(shown, eventually).toEqual(lines.slice(-50));
   expect(await last.end('SIGTERM')).toBe(0);
 });

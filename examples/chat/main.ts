@@ -1,57 +1,59 @@
 /** A chat with history: `node examples/dist/chat/main.js ./chat-data`, and a port if 8080 is taken. */
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { build } from 'esbuild';
 import { Cluster } from 'quorate';
-import { hasCode, messageOf } from 'quorate/core';
+import { expose, withArgs } from 'quorate/http';
 import { DurableActors } from 'quorate/services';
+import { z } from 'zod';
 import room from './room.ts';
 
 const [, , directory = './chat-data', port = '8080'] = process.argv;
-const page = await readFile(new URL('./page.html', import.meta.url));
 
 await using cluster = await Cluster.start({
   stateMachines: { room: new URL('./room.js', import.meta.url) },
   storage: { directory },
 });
-await using rooms = await DurableActors.open(cluster, 'room', room, { timeoutMs: 60_000 });
+await using rooms = await DurableActors.open(cluster, 'room', room);
 
-/** A browser that reconnects names the last line that it has. A new visitor gets the latest 50. */
-async function stream(id: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const closed = new AbortController();
-  const { signal } = closed;
-  response.once('close', () => closed.abort());
-  const seen = Number(request.headers['last-event-id'] ?? ((await rooms.get(id))?.last ?? 0) - 50);
-  const lines = rooms.entries(id, 'lines', { from: seen + 1, follow: true, signal });
-  response.writeHead(200, { 'content-type': 'text/event-stream' }).write(`retry: 500\nid: ${seen}\n\n`);
-  for await (const [number, line] of lines)
-    if (!response.write(`id: ${number}\ndata: ${JSON.stringify(line)}\n\n`))
-      await once(response, 'drain', { signal });
-}
+const Line = z.object({ author: z.string().min(1).max(60), text: z.string().min(1).max(1_000) });
 
-/** A post is a PUT request, which a browser does not send for the page of another site. */
-async function route(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
-  const { pathname, searchParams: query } = new URL(request.url ?? '/', 'http://localhost');
-  const [id, postId, author, text] = ['room', 'id', 'author', 'text'].map((name) => query.get(name));
-  if (pathname === '/') return response.setHeader('content-type', 'text/html; charset=utf-8').end(page);
-  if (pathname !== '/lines' || !id) return response.writeHead(404).end('Not found.');
-  if (request.method !== 'PUT') return stream(id, request, response);
-  if (!postId || postId.length > 60 || !author || !text)
-    return response.writeHead(400).end('A post needs an id, an author and a text.');
-  await rooms.at(id, { idempotencyKey: postId }).post(author, text);
-  return response.writeHead(204).end();
-}
+const api = expose(
+  { actors: { room: rooms } },
+  {
+    path: '/api',
+    // The chat has no accounts. Each page makes up a random id, and anyone can write under any name.
+    identify({ headers }: Request) {
+      const id = headers.get('x-visitor');
+      return id ? { id } : undefined;
+    },
+    actors: {
+      room: {
+        allow: ({ id }) => ['lobby', 'tea', 'help'].includes(id),
+        methods: { post: withArgs(Line, ({ author, text }) => [author, text]) },
+        read: { lines: { reverse: true, limit: 50 } },
+        view: ({ collections }) => collections.lines.entries,
+      },
+    },
+  },
+);
+
+const page = await readFile(new URL('./page.html', import.meta.url));
+const client = await build({
+  stdin: { contents: "export * from 'quorate/browser';", resolveDir: import.meta.dirname },
+  bundle: true,
+  format: 'esm',
+  write: false,
+});
 
 const server = createServer((request, response) => {
-  route(request, response).catch((error) => {
-    // A browser reconnects after a broken connection, but not after a status of 503.
-    if (hasCode(error, 'ERR_OPTION_INVALID'))
-      response.writeHead(400, { 'content-type': 'text/plain' }).end(messageOf(error));
-    else if (hasCode(error, 'ERR_CONFLICT')) response.writeHead(409).end('Another post has this id.');
-    else if (hasCode(error, 'ERR_DISK_FULL')) response.writeHead(507).end('The disk of the server is full.');
-    else response.destroy();
-  });
+  const [path] = (request.url ?? '').split('?');
+  if (path === '/') response.setHeader('content-type', 'text/html; charset=utf-8').end(page);
+  else if (path === '/client.js')
+    response.setHeader('content-type', 'text/javascript').end(client.outputFiles[0]?.text);
+  else void api.listener(request, response);
 }).listen(Number(port), '127.0.0.1');
 await once(server, 'listening');
 console.log(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);

@@ -1,6 +1,6 @@
 /** A room that keeps its latest lines. After ten quiet seconds, a job sums up the conversation. */
 import { defineDurableActor, taskUrl } from 'quorate/services';
-import { authorLengthMax, type Line, textLengthMax } from '@/lib/lines';
+import type { Line } from '@/lib/lines';
 import type summarize from './summarize';
 
 export default defineDurableActor({
@@ -8,12 +8,7 @@ export default defineDurableActor({
   tasks: { summarize: taskUrl<typeof summarize>('./summarize.ts', import.meta.url) },
   methods: {
     say({ state, nowMs, setTimer }, author: string, text: string) {
-      const line = {
-        number: ++state.count,
-        author: author.slice(0, authorLengthMax),
-        text: text.slice(0, textLengthMax),
-      };
-      state.lines = [...state.lines, line].slice(-50);
+      state.lines = [...state.lines, { number: ++state.count, author, text }].slice(-50);
       state.summary = '';
       setTimer('quiet', nowMs + 10_000); // replaces the former timer, and survives a restart
     },

@@ -1,50 +1,35 @@
 'use client';
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
+import { client, useStore } from '@/lib/client';
 import { authorLengthMax, type Line, textLengthMax } from '@/lib/lines';
+import { Draft } from './draft';
 
-interface Props {
-  initial: { lines?: readonly Line[]; summary?: string };
-  say(author: string, text: string): Promise<void>;
-}
-
-export function Room({ initial, say }: Props) {
-  const [{ lines = [], summary }, setState] = useState(initial);
-  const [isLive, setLive] = useState(false);
+export function Room({ initial }: { initial: { lines: readonly Line[]; summary: string } }) {
+  const { view, status } = useStore(client.room.watch('lobby'));
+  const { lines, summary } = view ?? initial;
   const [author, setAuthor] = useState('');
+  const [drafts, setDrafts] = useState<string[]>([]);
   const [hasFailed, setFailed] = useState(false);
 
-  useEffect(() => {
-    let source: EventSource;
-    let retry: number;
-    function follow() {
-      source = new EventSource('/events');
-      source.onmessage = ({ data }) => {
-        setState(JSON.parse(data));
-        setLive(true);
-      };
-      // A browser reconnects by itself, but not after an error status, which a restarting server may send.
-      source.onerror = () => {
-        source.close();
-        setLive(false);
-        retry = window.setTimeout(follow, 1_000);
-      };
-    }
-    follow();
-    return () => {
-      source.close();
-      clearTimeout(retry);
-    };
-  }, []);
-
-  async function send(form: FormData) {
+  function report(call: Promise<unknown>) {
     setFailed(false);
-    await say(author, String(form.get('text'))).catch(() => setFailed(true));
+    call.catch(() => setFailed(true));
+  }
+
+  function send(form: FormData) {
+    report(client.room.at('lobby').say({ author, text: String(form.get('text')) }));
+  }
+
+  function saveDraft(form: FormData) {
+    const id = crypto.randomUUID();
+    const started = client.draft.at(id).start({ author, text: String(form.get('text')) });
+    report(started.then(() => setDrafts((former) => [...former, id])));
   }
 
   return (
     <main>
       <h1>
-        The lobby <small>{isLive ? 'live' : 'connecting…'}</small>
+        The lobby <small>{status === 'live' ? 'live' : 'connecting…'}</small>
       </h1>
       <ol>
         {lines.map(({ number, author, text }) => (
@@ -69,8 +54,14 @@ export function Room({ initial, say }: Props) {
           <input name="text" maxLength={textLengthMax} autoComplete="off" required />
         </label>
         <button type="submit">Send</button>
+        <button type="submit" formAction={saveDraft}>
+          Save draft
+        </button>
       </form>
-      {hasFailed && <p role="alert">The server has not confirmed your message.</p>}
+      {hasFailed && <p role="alert">The server has not confirmed your request.</p>}
+      {drafts.map((id) => (
+        <Draft key={id} id={id} report={report} />
+      ))}
     </main>
   );
 }

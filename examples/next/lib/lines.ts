@@ -1,4 +1,4 @@
-/** What the actor, its task and the page share. */
+/** What the actor, its task, the API and the page share. */
 export interface Line {
   number: number;
   author: string;

@@ -1,11 +1,13 @@
 /** The app's cluster: in a directory, or in PostgreSQL, which any number of instances can share. */
 import { embed } from 'quorate/embed';
+import draft from '@/actors/draft';
 import room from '@/actors/room';
 
 const { DATABASE_URL: url, DATA_DIRECTORY: directory = './data' } = process.env;
 
 const embedded = embed({
   actors: { room },
+  workflows: { draft },
   storage: url ? { postgres: { url, actors: 'rows' } } : { directory },
 });
 

@@ -87,12 +87,21 @@ test('the saga undoes the orders that fail', async () => {
 
 test('the chat streams the posts of another instance, each once', async () => {
   const [one, other] = await Promise.all([serve('chat/main'), serve('chat/main')]);
-  const stream = await fetch(`${one.url}/lines?room=tea`);
-  const post = async (at: typeof one, id: number, words: string): Promise<number> =>
-    (await at.put(`/lines?room=tea&author=ada&id=${id}&text=${words}`)).status;
-  expect([await post(other, 1, 'hello'), await post(one, 1, 'hello')]).toEqual([204, 204]);
-  expect([await post(one, 1, 'other'), await post(other, 2, 'bye')]).toEqual([409, 204]);
-  expect(await eventsUntil(stream, 'bye')).toMatchObject([{ text: 'hello' }, { text: 'bye' }]);
+  const send = ({ url }: typeof one, path: string, body: object, more = {}) => {
+    const headers = { 'content-type': 'application/json', 'x-visitor': 'ada', ...more };
+    return fetch(`${url}/api/${path}`, { method: 'POST', headers, body: JSON.stringify(body) });
+  };
+  const stream = await send(one, 'watch', { topics: ['room/tea'] });
+  const post = async (at: typeof one, key: string, text: string): Promise<number> =>
+    (await send(at, 'room/tea/post', { author: 'ada', text }, { 'idempotency-key': key })).status;
+  expect([await post(other, '1', 'hello'), await post(one, '1', 'hello')]).toEqual([200, 200]);
+  expect([await post(one, '1', 'other'), await post(other, '2', 'bye')]).toEqual([422, 200]);
+  expect((await eventsUntil(stream, 'bye')).at(-1)).toMatchObject({
+    view: [
+      [2, { text: 'bye' }],
+      [1, { text: 'hello' }],
+    ],
+  });
   expect([await one.end('SIGTERM'), await rowsOf('room')]).toEqual([0, 1]);
 });
 
