@@ -14,7 +14,7 @@
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too. CI runs all of them, except the files and
  * cases with the tag `nightly`, which have a part of their own.
  *
- * Files named `*.browser.test.ts` need Chromium installed. Only `npm run test:browser` runs them.
+ * Files named `*.browser.test.ts` need Chromium, nginx and PostgreSQL installed. Only `npm run test:browser` runs them.
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
  * Files named `*.postgres.test.ts` need PostgreSQL and pgbouncer installed. Only `npm run test:postgres` runs them.
  * Files named `*.nats.test.ts` need nats-server installed. Only `npm run test:nats` runs them.

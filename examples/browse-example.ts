@@ -22,8 +22,8 @@ export async function serveExample(name: string, directory: string, port = '0', 
   throw new Error('the example ended before it printed its URL');
 }
 
-/** Starts a browser for the tests of a file. @returns a function that opens a page, and enters the visitor's name */
-export function useBrowser(): (url: string, name: string) => Promise<Page> {
+/** Starts a browser for the tests of a file. @returns a function that opens a page, and enters any name of its visitor */
+export function useBrowser(): (url: string, name?: string) => Promise<Page> {
   let browser: Browser;
   beforeAll(async () => {
     const { QUORATE_CHROMIUM: executablePath = '/usr/bin/chromium' } = process.env;
@@ -39,7 +39,7 @@ export function useBrowser(): (url: string, name: string) => Promise<Page> {
       expect(errors).toEqual([]);
     });
     await page.goto(url);
-    await page.getByLabel('Your name').fill(name);
+    if (name !== undefined) await page.getByLabel('Your name').fill(name);
     return page;
   };
 }
