@@ -8,19 +8,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { RealEtcd } from '../packages/consensus/test/platform/stores/etcd/real-etcd.ts';
 import type { App } from './app.ts';
-import {
-  blockOf,
-  type Room,
-  say,
-  scriptsOf,
-  stateOf,
-  writeProject,
-  writeShared,
-} from './frameworks/guide.ts';
+import { blockOf, scriptsOf, writeProject, writeShared } from './frameworks/guide.ts';
+import { testPages } from './frameworks/pages.ts';
 import { expectNoServerCode, writePage } from './frameworks/published.ts';
 import { testRecovery } from './frameworks/recovery.ts';
 import { patiently, Server } from './frameworks/server.ts';
 import { type Framework, frameworks, sharedFiles } from './frameworks/table.ts';
+import { beforeRenewal, follow, say, stateOf, watch } from './frameworks/visitor.ts';
 import { npmInstall, Workshop } from './frameworks/workshop.ts';
 import type { Usage } from './processes.ts';
 
@@ -76,16 +70,16 @@ describe.each(frameworks.map((framework) => [framework.name, framework] as const
       await expect.poll(stored, patiently).toBe(expected);
     }
 
-    test('edits of an actor, a helper and a task apply, a syntax error is corrected, and the data stays', async () => {
+    test('edits of an actor, a helper and a task apply, a syntax error is corrected, the data stays, and a page resumes', async () => {
       const server = await serve();
       expect(await say(server, 'kept', 'before')).toBe(1);
-      const open = server.events<Room>('/rooms/kept');
-      await open.next();
+      const page = follow(server, 'lobby');
+      const isShown = (last: string) => ({ status: 'live', view: { last } });
+      await expect.poll(page, patiently).toMatchObject(isShown('hello'));
 
       editActor('!');
       await storesAs(server, 'hello!');
-      // The stream has to end, so that a browser connects to the new cluster.
-      await expect(open.next().catch(() => ({ done: true }))).resolves.toMatchObject({ done: true });
+      await expect.poll(page, beforeRenewal).toMatchObject(isShown('hello!'));
 
       edit('lib/tidy.ts', 'trim()', 'toUpperCase()');
       await storesAs(server, 'HELLO!');
@@ -105,6 +99,7 @@ describe.each(frameworks.map((framework) => [framework.name, framework] as const
       await expect.poll(complaint, patiently).toContain('room.ts');
       editActor('?');
       await storesAs(server, 'HELLO?');
+      await expect.poll(page, beforeRenewal).toMatchObject(isShown('HELLO?'));
 
       expect(await stateOf(server, 'kept')).toEqual({ count: 1, last: 'before' });
     });
@@ -123,7 +118,7 @@ describe.each(frameworks.map((framework) => [framework.name, framework] as const
       }
       async function applyEdit(count: number): Promise<void> {
         // A request before the framework's restart costs a second start of the cluster, so only some edits have one.
-        const stream = framework.restarts && count % 10 !== 5 ? server.events('/rooms/unused') : undefined;
+        const stream = framework.restarts && count % 10 !== 5 ? watch(server, ['unused']) : undefined;
         await stream?.next().catch(() => undefined);
         editActor(String(count));
         await stream?.next().catch(() => undefined);
@@ -185,6 +180,8 @@ describe.each(frameworks.map((framework) => [framework.name, framework] as const
       request: (server) => say(server, 'lobby', 'hello'),
     });
 
+    testPages(() => Server.start(deployed, scripts.start, workshop.data()));
+
     test('after kill -9, a due timer and a pending job run without a request', async () => {
       const data = workshop.data();
       const first = await Server.start(deployed, scripts.start, data);
@@ -199,18 +196,15 @@ describe.each(frameworks.map((framework) => [framework.name, framework] as const
       expect(await stateOf(second, 'lobby')).toEqual({ count: 1, last: 'hello' });
     });
 
-    test('SIGTERM ends it within five seconds despite a stream and an unused connection, and no acknowledged call is lost', async ({
+    test('SIGTERM ends it within five seconds despite a page that reads and an unused connection, and no acknowledged call is lost', async ({
       annotate,
     }) => {
       const data = workshop.data();
       const first = await Server.start(deployed, scripts.start, data);
       await first.preconnect();
       let acknowledged = await say(first, 'lobby', 'hello');
-      let streamed = 0;
+      const page = follow(first, 'lobby');
       let isStopping = false;
-      const reader = (async () => {
-        for await (const { count } of first.events<Room>('/rooms/lobby')) streamed = count;
-      })().then(() => 'the stream has ended', String);
       // Each writes until the shutdown rejects a call.
       const writers = Array.from({ length: 4 }, async () => {
         for (;;) {
@@ -222,14 +216,14 @@ describe.each(frameworks.map((framework) => [framework.name, framework] as const
       onTestFinished(() => {
         isStopping = true;
       });
-      const streaming = expect.poll(() => streamed, patiently).toBeGreaterThan(20);
-      expect(await Promise.race([reader, streaming.then(() => 'streaming')])).toBe('streaming');
+      await expect.poll(() => page().view?.count, patiently).toBeGreaterThan(20);
+      expect(page().status).toBe('live');
 
       isStopping = true;
       const startedAtMs = performance.now();
       await first.stop();
       const tookMs = Math.round(performance.now() - startedAtMs);
-      await Promise.all([reader, ...writers]);
+      await Promise.all(writers);
       expect(tookMs).toBeLessThan(5_000);
 
       const { count } = await stateOf(await Server.start(deployed, scripts.start, data), 'lobby');

@@ -8,18 +8,11 @@ import { PNG } from 'pngjs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { RealPostgres } from '../packages/consensus/test/platform/stores/postgres/real-postgres.ts';
 import type { App } from './app.ts';
-import {
-  blockOf,
-  blockUnder,
-  say,
-  scriptsOf,
-  stateOf,
-  writeProject,
-  writeShared,
-} from './frameworks/guide.ts';
+import { blockOf, blockUnder, scriptsOf, writeProject, writeShared } from './frameworks/guide.ts';
 import { expectNoServerCode, writePage } from './frameworks/published.ts';
 import { patiently, Server } from './frameworks/server.ts';
 import { type Framework, frameworks, nativeTask } from './frameworks/table.ts';
+import { say, stateOf } from './frameworks/visitor.ts';
 import { Workshop } from './frameworks/workshop.ts';
 
 const workshop = new Workshop();

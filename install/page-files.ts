@@ -21,3 +21,12 @@ export function pageFiles(): Map<string, string> {
   }
   return files;
 }
+
+/** The first block in that language on a page of the manual, or after one of its headings. @throws if there is none */
+export function blockIn(page: string, language: string, heading?: string): string {
+  const whole = readFileSync(join(root, page), 'utf8');
+  const text = heading === undefined ? whole : (whole.split(`\n## ${heading}\n`)[1] ?? '');
+  const [, block] = text.match(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'ms')) ?? [];
+  if (block === undefined) throw new Error(`${heading ?? page} has no block of ${language}.`);
+  return block;
+}

@@ -56,25 +56,13 @@ export class Server {
   }
 
   /** Resolves with the body of the response. @throws unless that is a success */
-  async request(method: string, path: string, json?: string): Promise<string> {
-    const headers = { 'content-type': 'application/json' };
+  async request(method: string, path: string, json?: string, more = {}): Promise<string> {
+    const headers = { 'content-type': 'application/json', ...more };
     const signal = AbortSignal.timeout(patiently.timeout);
     const response = await fetch(this.url + path, { method, headers, body: json ?? null, signal });
     const body = await response.text();
     if (!response.ok) throw new Error(`status ${response.status}: ${body.slice(0, 500)}`);
     return body;
-  }
-
-  /** Yields the data of each server-sent event, until the server ends the stream. */
-  async *events<Data>(path: string): AsyncGenerator<Data, void> {
-    const response = await fetch(this.url + path, { headers: { accept: 'text/event-stream' } });
-    expect(response.headers.get('content-type')).toContain('text/event-stream');
-    let rest = '';
-    for await (const text of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
-      const lines = (rest + text).split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines) if (line.startsWith('data: ')) yield JSON.parse(line.slice('data: '.length));
-    }
   }
 
   /** Sends SIGTERM, and resolves with the exit code. */
