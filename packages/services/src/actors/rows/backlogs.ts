@@ -89,9 +89,11 @@ export class Backlogs implements MailLoad {
     this.#jobs = { ...jobs };
     this.#added = { ...noLoad };
     this.#hasNewTarget = false;
+    // A receiver that is only busy is no reason to count again, which would read all its lanes each time.
+    const hasManyStuck = ({ stuck }: RowBacklog['receivers'][number]) => reaches(stuck, stuckLaneMax);
     this.#isNear =
       reaches(jobs, near) ||
-      messages.some(({ all, receivers }) => reaches(all, near) || receivers.length > 0);
+      messages.some(({ all, receivers }) => reaches(all, near) || receivers.some(hasManyStuck));
     this.#restsUntilMs =
       nowMs + Math.min(rest.msMax, Math.max(rest.msMin, rest.factor * (nowMs - beganAtMs)));
   }

@@ -3,7 +3,7 @@
  * as anybody holds a snapshot, and a search from its start would pass all of them.
  *
  * A cursor is only a hint. Whatever this instance commits later has a higher number than all that it has seen, and every
- * other lane is claimed by some poll, which says where it is.
+ * other lane is claimed by some poll, which says where it is, or is parked behind one that is.
  */
 import type { MailCursor, RowHost } from '@quorate/consensus/internal';
 

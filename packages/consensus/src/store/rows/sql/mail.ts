@@ -1,5 +1,6 @@
 /** The routines for messages. The sender's commit inserts a message and the receiver's deletes it, so there are no couriers. */
 import { bytesAt, claimMs, hint, indexStart, isLate, laneWaitMsMax, s } from './dialect.ts';
+import { awakeLanes, parkedDueOf } from './parking.ts';
 
 const taken = `jsonb_to_recordset(taken) x (number bigint, retry bigint, error jsonb),
       LATERAL (SELECT ctid FROM ${s}.actor_messages o WHERE o.kind = k AND o.number = x.number LIMIT 1) place`;
@@ -101,11 +102,16 @@ BEGIN
       UNION ALL SELECT kind, lane, 1, size, number, NULL, NULL, NULL, NULL FROM added
       UNION ALL SELECT k, lane, -1, -size, NULL, NULL, NULL, NULL, NULL FROM handled
       UNION ALL SELECT k, lane, 0, 0, NULL, NULL, NULL, NULL, NULL FROM failed),
+    sums AS (SELECT kind, lane, coalesce(min(number), 0) AS first, coalesce(max(number), 0) AS last, max(retry) AS retry,
+        sum(size) AS size, sum(count) AS count, min(due) AS due, (array_agg(id) FILTER (WHERE id IS NOT NULL))[1] AS id,
+        CASE WHEN min(mark) = max(mark) THEN nullif(min(mark), '') END AS mark
+      FROM parts GROUP BY kind, lane),
+    -- Many lanes to one receiver are parked at once, except for the last, and the first, whose claim says where they begin.
     summed AS (INSERT INTO ${s}.actor_lanes AS l
-      SELECT coalesce(min(number), 0), coalesce(max(number), 0), coalesce(max(retry), 0), sum(size), sum(count), kind, lane,
-        coalesce(max(retry), min(due)), (array_agg(id) FILTER (WHERE id IS NOT NULL))[1],
-        CASE WHEN min(mark) = max(mark) THEN nullif(min(mark), '') END
-      FROM parts GROUP BY kind, lane ORDER BY kind, lane
+      SELECT first, last, coalesce(retry, 0), size, count, kind, lane,
+        coalesce(retry, CASE WHEN count(*) OVER receiver > ${awakeLanes} AND first > min(first) OVER receiver
+          AND first < max(first) OVER receiver THEN ${parkedDueOf('id')} ELSE due END), id, mark
+      FROM sums WINDOW receiver AS (PARTITION BY kind, id) ORDER BY kind, lane
       ON CONFLICT (kind, lane) DO UPDATE SET count = l.count + excluded.count, bytes = l.bytes + excluded.bytes,
         last = CASE WHEN excluded.first BETWEEN 1 AND l.last THEN ${s}.actor_reject_number_1() ELSE greatest(l.last, excluded.last) END)
   SELECT ARRAY(SELECT lane FROM handled UNION SELECT lane FROM failed) INTO served;

@@ -9,6 +9,7 @@
  */
 import { claimMs, delayMs, giveHint, hint, isLate, laneWaitMsMax, s } from './dialect.ts';
 import { lanesWhere } from './mail.ts';
+import { lastToPark, parkedDueMin, parkedDueOf, wakeParked } from './parking.ts';
 import { isLivePlace } from './turns.ts';
 
 /** An instance that yields leaves its expired claims to the others for this long, which covers the skew of their clocks. */
@@ -19,6 +20,8 @@ const [wakesMax, keysMax, keyBytesMax] = [256, 1_024, 16 * 2 ** 20];
 
 /** The further lanes of a receiver are rarely claimed anyway. */
 const markedLanesMax = 64;
+/** A poll that keeps up, and claims no more lanes of a receiver, saves the search for those that it could park. */
+const fewLanes = 50;
 
 const wakesThat = (areClaimed: boolean) => `FROM ${s}.actor_wakes
       WHERE kind = own_kind AND (claimer IS NOT NULL) = ${areClaimed ? 'claimed' : 'unclaimed'}`;
@@ -100,7 +103,7 @@ BEGIN
 END $$;
 
 -- One claim makes an instance serve all lanes of a receiver, from the claimed ones on. Its further lanes are postponed for
--- longer, or the backlog of one actor would fill every poll.
+-- longer or parked, or the backlog of one actor would fill every poll.
 CREATE FUNCTION ${s}.actor_claim_lanes_1(k int, me text, t bigint, low bigint, yields boolean)
 RETURNS json LANGUAGE plpgsql AS $$
 DECLARE
@@ -110,6 +113,9 @@ DECLARE
   ids text[] := '{}';
   cursors json[] := '{}';
 BEGIN
+  IF mark IS NULL AND low = 0 THEN
+    ${wakeParked};
+  END IF;
   SELECT array_agg(ctid), CASE WHEN count(*) = most THEN max(due) END
   INTO places, due_end
   FROM (
@@ -121,21 +127,27 @@ BEGIN
     places := places || ARRAY(
       SELECT ctid
       FROM ${s}.actor_lanes
-      WHERE kind = own_kind AND due > now_ms + ${laneWaitMsMax}
+      WHERE kind = own_kind AND due > now_ms + ${laneWaitMsMax} AND due < ${parkedDueMin}
       ${someByDue});
   END IF;
   IF places <> '{}' THEN
     WITH receivers AS (
       SELECT id, array_agg(ctid ORDER BY first) AS lanes, json_build_object(
         'number', min(first) FILTER (WHERE retry = 0),
-        'retryMs', min(retry) FILTER (WHERE retry > 0)) AS lowest
+        'retryMs', min(retry) FILTER (WHERE retry > 0)) AS lowest,
+        min(first) FILTER (WHERE retry = 0) AS lowest_ready
       FROM ${s}.actor_lanes
       WHERE ctid = ANY (places)
       GROUP BY id),
+    crowds AS MATERIALIZED (
+      SELECT lanes, CASE WHEN due_end IS NOT NULL OR cardinality(lanes) > ${fewLanes}
+        THEN ${lastToPark('receivers.id', 'lowest_ready')} END AS last_parked
+      FROM receivers),
     postponed AS (
       UPDATE ${s}.actor_lanes stored
-      SET due = now_ms + ${claimMs} + 100 * (ranked.rank - 1), claimer = me
-      FROM receivers, unnest(receivers.lanes) WITH ORDINALITY ranked (place, rank)
+      SET claimer = me, due = CASE WHEN retry = 0 AND first <= last_parked THEN ${parkedDueOf('id')}
+        ELSE now_ms + ${claimMs} + 100 * (ranked.rank - 1) END
+      FROM crowds, unnest(crowds.lanes) WITH ORDINALITY ranked (place, rank)
       WHERE stored.ctid = ranked.place)
     SELECT array_agg(encode(id, 'base64')), array_agg(lowest)
     INTO ids, cursors
