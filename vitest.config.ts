@@ -1,8 +1,8 @@
 /**
  * Six projects. `unit`, `isolated` and `mocking` read every package's sources, so nothing has to be built between an
  * edit and its test. With `--mode=ci` the first two use the build, which is quicker. `threads` and `waiting` start
- * real workers, which can only load JavaScript: they run against `dist/`, which `npm test` builds first. So does
- * `simulated`, which only computes. A test never mixes the two.
+ * real workers, which can only load JavaScript: they run against `dist/`. So does `simulated`, which only computes.
+ * Each project that loads `dist/` builds it first. A test never mixes the two.
  *
  * The files of `unit` share their processes, because loading the sources takes longer than most of them.
  *
@@ -25,7 +25,7 @@
  * Files named `*.network.test.ts` take many minutes, and some need network namespaces. Only `npm run test:network` runs them.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, sep } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
 import { summaryReporter } from './.ci/summary-reporter.ts';
 
@@ -39,6 +39,12 @@ const testFiles = ['packages', 'examples', 'install', 'tidy']
     ),
   )
   .filter((file) => file.endsWith('.test.ts') && !file.includes('/node_modules/'));
+
+/** Inside a folder, such as that of a package, only its own tests run. */
+const startedIn = relative(root, process.cwd()).replaceAll(sep, '/');
+const elsewhere = /^(\.\.|$)/.test(startedIn)
+  ? []
+  : testFiles.filter((file) => !file.startsWith(`${startedIn}/`));
 
 function filesWhere(holds: (text: string) => boolean): string[] {
   return testFiles.filter((file) => holds(readFileSync(join(root, file), 'utf8')));
@@ -93,6 +99,12 @@ const timing = ciLogs === undefined ? [] : ['.ci/cpu-time.ts'];
 const summary = ciLogs === undefined ? [] : [summaryReporter(ciLogs)];
 const setupFiles = [...timing, 'build/fixed-seed.js'];
 
+/** For a project that loads `dist/`. */
+const building = (others: readonly string[]) => ({
+  globalSetup: ['build/before-tests.js'],
+  setupFiles: ['build/require-build.ts', ...others],
+});
+
 /** Extra certificates make every process that a test starts read all roots, which triples the time of Node's start. */
 const env = { NODE_EXTRA_CA_CERTS: '' };
 
@@ -123,9 +135,9 @@ const execArgv =
     ? ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=100']
     : [];
 
+const neverRun = ['**/node_modules/**', '**/dist/**', ...elsewhere];
 const skipped = [
-  '**/node_modules/**',
-  '**/dist/**',
+  ...neverRun,
   ...filteredOut(),
   ...(isInCi ? filesWhere((text) => text.includes('@module-tag nightly')) : []),
 ];
@@ -157,7 +169,7 @@ function onSources(
       env: { ...testMode, QUORATE_TEST_CODE: isOnBuild ? 'build' : 'sources' },
       // Transforming the sources takes longer than most files, so a later run reuses the result.
       experimental: { fsModuleCache: true },
-      setupFiles,
+      ...(isOnBuild ? building(setupFiles) : { setupFiles }),
       testTimeout: computingTimeoutMs,
       hookTimeout: computingTimeoutMs,
       maxWorkers: '100%',
@@ -179,7 +191,7 @@ function onBuild(
       exclude: [...exclude, ...skipped],
       server,
       env: { ...env, ...testMode },
-      setupFiles,
+      ...building(setupFiles),
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       pool: 'forks',
@@ -198,6 +210,7 @@ const tags = [
 
 const selfContained = defineConfig({
   test: {
+    root,
     tags,
     reporters: ['default', ...summary],
     projects: [
@@ -227,12 +240,14 @@ const selfContained = defineConfig({
 const needingServer = (kind: string) =>
   defineConfig({
     test: {
+      root,
       include: [`{packages/*/test,examples}/**/*.${kind}.test.ts`],
+      exclude: neverRun,
       server,
       // The tests of the deployment install packages, for which a proxy may need the extra certificates.
       env: kind === 'deploy' ? {} : env,
       tags,
-      setupFiles: timing,
+      ...building(timing),
       reporters: ['default', ...summary],
       testTimeout: 120_000,
       hookTimeout: 120_000,
@@ -243,8 +258,10 @@ const needingServer = (kind: string) =>
 const ofInstallation = (mode: string) =>
   defineConfig({
     test: {
+      root,
       include: [`install/*.${mode}.test.ts`],
-      setupFiles: timing,
+      exclude: neverRun,
+      ...building(timing),
       reporters: ['verbose', ...summary],
       testTimeout: 900_000,
       hookTimeout: 900_000,
@@ -254,9 +271,11 @@ const ofInstallation = (mode: string) =>
 
 const onNetwork = defineConfig({
   test: {
+    root,
     include: ['packages/*/test/**/*.network.test.ts'],
+    exclude: neverRun,
     server,
-    setupFiles: [...timing, 'packages/cli/test/network/end-with-vitest.ts'],
+    ...building([...timing, 'packages/cli/test/network/end-with-vitest.ts']),
     reporters: ['verbose', ...summary],
     testTimeout: 1_200_000,
     hookTimeout: 120_000,

@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag nightly
 /** The build scripts, with the real turbo, compiler and bundler, on a workspace of a few lines. */
+import { execFile, spawn, spawnSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -13,14 +14,15 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { root } from '../build/workspace.js';
 import { App } from './app.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-build-'));
-const workspace = new App(folder, [join(root, 'node_modules/.bin')], {
-  TURBO_CACHE_DIR: join(folder, '.turbo/cache'),
-});
+const ownCache = { TURBO_CACHE_DIR: join(folder, '.turbo/cache') };
+const workspace = new App(folder, [join(root, 'node_modules/.bin')], ownCache);
+const env = { ...process.env, ...ownCache };
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** `turbo.json` names both packages. */
@@ -131,6 +133,58 @@ test('a build does nothing until a source or an output has changed', async () =>
   await build();
   expect(await workspace.node(main)).toEqual(['now']);
   expect(existsSync(lost)).toBe(true);
+});
+
+test('of several builds at once only one runs, also after a builder was killed', async () => {
+  const { pid } = spawnSync(process.execPath, ['--eval', '']);
+  workspace.write(`.turbo/builders/${pid}`, '');
+  workspace.write('packages/services/src/word.ts', `export const word: string = 'once';`);
+  const build = () => promisify(execFile)(process.execPath, ['build/build.js'], { cwd: folder, env });
+  const outputs = await Promise.all([build(), build(), build()]);
+  expect(
+    outputs
+      .map(({ stderr }) => stderr)
+      .join('')
+      .match(/Building/g),
+  ).toHaveLength(1);
+  expect(await workspace.node('packages/services/dist/main.js')).toEqual(['once']);
+  expect(readdirSync(join(folder, '.turbo/builders'))).toEqual([]);
+});
+
+test('Vitest builds before each run, and in watch mode survives a failed build', async ({
+  onTestFinished,
+}) => {
+  const setWord = (word: string) =>
+    workspace.write('packages/services/src/word.ts', `export const word = ${word};`);
+  const test = {
+    include: ['word.test.js'],
+    globalSetup: 'build/before-tests.js',
+    setupFiles: 'build/require-build.ts',
+  };
+  workspace.write('vitest.config.js', `export default ${JSON.stringify({ test })};`);
+  workspace.write(
+    'word.test.js',
+    `import { execFileSync } from 'node:child_process';
+    import { test } from 'vitest';
+    test('word', () => console.log('ran with ' + execFileSync(process.execPath, ['packages/services/dist/main.js'])));`,
+  );
+  setWord(`'first'`);
+  const vitest = spawn(process.execPath, ['node_modules/vitest/vitest.mjs', '--watch'], { cwd: folder, env });
+  onTestFinished(() => void vitest.kill());
+  let output = '';
+  for (const stream of [vitest.stdout, vitest.stderr]) stream.on('data', (chunk) => (output += chunk));
+  const nextRun = async (): Promise<string> => {
+    output = '';
+    await expect.poll(() => output, { timeout: 60_000 }).toMatch(/(Waiting|Watching) for file changes/);
+    return output;
+  };
+  expect(await nextRun()).toContain('ran with first');
+  setWord('(');
+  const failed = await nextRun();
+  expect(failed).toContain('the build has failed');
+  expect(failed).not.toContain('ran with');
+  setWord(`'second'`);
+  expect(await nextRun()).toContain('ran with second');
 });
 
 test('installing other versions of the dependencies changes the inputs of the build', async () => {
