@@ -106,12 +106,13 @@ interface ActorListing<Service, Who, Read> {
   readonly view?: (actor: SeenOf<Service, keyof Read>, caller: Who) => unknown;
 }
 
-interface SeenOf<Service, Names> {
+/** An interface could not be named in the declaration of an exported handler. */
+type SeenOf<Service, Names> = {
   readonly state: PartsOf<Service>['state'];
   readonly collections: {
     [Name in keyof CollectionsOf<Service> & Names]: Slice<EntryOf<CollectionsOf<Service>[Name]>>;
   };
-}
+};
 
 interface WorkflowListing<Run, Who> {
   /** Only `true` permits the request. `run` is `undefined` before the start. */
