@@ -6,17 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import {
-  type CodedError,
-  calls,
-  silentLog,
-  startPool,
-  streams,
-  type ThreadPoolOptions,
-  transfer,
-} from '@quorate/core';
+import { calls, silentLog, startPool, streams, type ThreadPoolOptions, transfer } from '@quorate/core';
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { isInCi } from './ci-sample.ts';
+import { errorOf } from './outcomes.ts';
 import type * as typed from './threads/pool-typed.ts';
 
 interface Functions {
@@ -32,11 +25,6 @@ interface Functions {
 }
 
 const urlOf = (name: string): URL => new URL(`./threads/${name}`, import.meta.url);
-const errorOf = (call: Promise<unknown>): Promise<CodedError> =>
-  call.then(
-    () => expect.unreachable(),
-    (error) => error,
-  );
 
 async function start<Module = Functions>(options: ThreadPoolOptions = {}, url = urlOf('pool-functions.mjs')) {
   const pool = await startPool<Module>(url, { threadsMax: 1, log: silentLog, ...options });

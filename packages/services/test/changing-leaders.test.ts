@@ -9,6 +9,7 @@ import { databaseService } from '@quorate/consensus/sql/internal';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { oneInCi } from '../../core/test/ci-sample.ts';
+import { upTo } from '../../core/test/sequences.ts';
 import { defineTask, Jobs, Kv, Locks } from '../src/index.ts';
 import { builtInServices, simulatedWorkerModules } from '../src/internal.ts';
 
@@ -31,8 +32,6 @@ const counter = defineStateMachine({ version: 1 }, () => {
     },
   };
 });
-
-const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
 
 async function startSite(world: World, algorithm: string) {
   const runs: number[] = [];

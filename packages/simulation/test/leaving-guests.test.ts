@@ -4,9 +4,10 @@ import { defineStateMachine, NotYet } from '@quorate/consensus';
 import { encodeBackupRequest, encodeReplicaMessage, replicaActorName } from '@quorate/consensus/internal';
 import type { NodeId, NodeRuntime } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { upTo } from '../../core/test/sequences.ts';
 import type { ClientNode } from '../src/cluster/simulated-cluster.ts';
 import type { WorkloadRun } from '../src/workload/workload-run.ts';
-import { patient, playInside, upTo, type Workload } from './placed-workloads.ts';
+import { patient, playInside, type Workload } from './placed-workloads.ts';
 
 /** How often the replicas have run a query. */
 let queries = 0;

@@ -4,11 +4,12 @@ import { algorithms } from '@quorate/consensus';
 import { errorToData, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { oneInCi } from '../../core/test/ci-sample.ts';
+import { upTo } from '../../core/test/sequences.ts';
 import { Operator } from '../src/seeds/operator.ts';
 import type { ClusterSimulationOptions } from '../src/workload/options.ts';
 import type { WorkloadClient } from '../src/workload/workload-client.ts';
 import type { WorkloadCluster } from '../src/workload/workload-cluster.ts';
-import { type list, patient, playInside, upTo, type Workload } from './placed-workloads.ts';
+import { type list, patient, playInside, type Workload } from './placed-workloads.ts';
 
 const open = (client: WorkloadClient, name: string, options = patient) =>
   client.openGroup<typeof list>(name, { stateMachine: 'list', ...options });

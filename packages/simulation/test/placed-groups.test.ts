@@ -4,6 +4,7 @@ import { algorithms } from '@quorate/consensus';
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { oneInCi } from '../../core/test/ci-sample.ts';
+import { upTo } from '../../core/test/sequences.ts';
 import type { WorkloadCluster } from '../src/workload/workload-cluster.ts';
 import {
   holdersOf,
@@ -13,7 +14,6 @@ import {
   playInside,
   replicaOn,
   stopProposedBy,
-  upTo,
   type Workload,
 } from './placed-workloads.ts';
 

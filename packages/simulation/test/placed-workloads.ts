@@ -2,6 +2,7 @@
 import { algorithms, defineStateMachine } from '@quorate/consensus';
 import { errorToData, type NodeId } from '@quorate/core';
 import { expect } from 'vitest';
+import { upTo } from '../../core/test/sequences.ts';
 import type { ClusterSimulationOptions } from '../src/workload/options.ts';
 import type { WorkloadClient } from '../src/workload/workload-client.ts';
 import { WorkloadCluster } from '../src/workload/workload-cluster.ts';
@@ -23,7 +24,6 @@ export const list = defineStateMachine<string, null, void, readonly string[]>({ 
 export type Workload = (cluster: WorkloadCluster, run: WorkloadRun) => Promise<unknown>;
 
 export const patient = { timeoutMs: 30_000 };
-export const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
 
 /** @param members one letter for each */
 export const openOn = (client: WorkloadClient, name: string, members: string) =>

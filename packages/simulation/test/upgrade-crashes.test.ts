@@ -4,9 +4,10 @@ import { algorithms, consistencies } from '@quorate/consensus';
 import { errorToData, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { oneInCi } from '../../core/test/ci-sample.ts';
+import { upTo } from '../../core/test/sequences.ts';
 import type { WorkloadCluster } from '../src/workload/workload-cluster.ts';
 import { first, releaseOf, second, third } from './journal-versions.ts';
-import { patient, upTo } from './placed-workloads.ts';
+import { patient } from './placed-workloads.ts';
 import {
   clientWith,
   type JournalClient,

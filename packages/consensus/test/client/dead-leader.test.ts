@@ -1,7 +1,8 @@
 /** What was sent to a leader that died may have taken effect, whatever the other nodes answer. */
 import type { NodeId } from '@quorate/core';
 import { beforeEach, expect, test } from 'vitest';
-import { outcomeOf, SessionByHand } from './session-by-hand.ts';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
+import { SessionByHand } from './session-by-hand.ts';
 
 let hand: SessionByHand;
 

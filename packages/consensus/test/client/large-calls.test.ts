@@ -2,8 +2,10 @@
 import { decodeValue, valueDepthMax } from '@quorate/core';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
 import type { ReplicaMessage } from '../../src/format/message.ts';
-import { outcomeOf, type Question, SessionByHand } from './session-by-hand.ts';
+import { nested } from '../nested.ts';
+import { type Question, SessionByHand } from './session-by-hand.ts';
 
 let hand: SessionByHand;
 
@@ -11,9 +13,6 @@ beforeEach(() => {
   hand = new SessionByHand();
   hand.leads('a');
 });
-
-const nested = (levels: number): never =>
-  Array.from({ length: levels }).reduce((inner) => [inner], 1 as unknown) as never;
 
 /** Sends what waits, and answers each command of the only batch with its place in it. */
 function answerOneBatch(): readonly unknown[] {

@@ -1,6 +1,7 @@
 /** The session of a cluster's own calls: it is renewed when it has expired, and no command takes effect twice. */
 import { beforeEach, expect, test } from 'vitest';
-import { outcomeOf, SessionByHand } from './session-by-hand.ts';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
+import { SessionByHand } from './session-by-hand.ts';
 
 let hand: SessionByHand;
 

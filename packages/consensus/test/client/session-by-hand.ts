@@ -190,6 +190,3 @@ export class SessionByHand {
     this.requests.received({ type: 'refused', message: 'no', ...refusal }, node as NodeId);
   }
 }
-
-export const outcomeOf = (call: Promise<unknown>): Promise<unknown> =>
-  call.catch((error: { code: string }) => error.code);

@@ -3,10 +3,11 @@
 import { getEventListeners } from 'node:events';
 import { CodedError, decodeValue, encodeValue, type NodeId } from '@quorate/core';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
 import { uncaughtErrors } from '../../../core/test/uncaught-errors.ts';
 import { defaultSessionLimitsOfClient } from '../../src/client/session-limits.ts';
 import type { ReplicaMessage } from '../../src/format/message.ts';
-import { index, outcomeOf, SessionByHand } from './session-by-hand.ts';
+import { index, SessionByHand } from './session-by-hand.ts';
 
 let hand: SessionByHand;
 

@@ -1,13 +1,11 @@
 /** The app and admin operations start and stop the same nodes at the same time. */
-import type { CodedError, NodeId } from '@quorate/core';
+import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
 import { idle, scriptedNodes } from './scripted-nodes.ts';
 
 const [a, b, c, d] = ['a', 'b', 'c', 'd'] as [NodeId, NodeId, NodeId, NodeId];
 const patient = { timeoutMs: 60_000 };
-
-/** The code that a call fails with, or what it resolves with. */
-const outcome = (call: Promise<unknown>): Promise<unknown> => call.catch((error: CodedError) => error.code);
 
 describe('a restart by the app', () => {
   test('joins another that is under way: the replicas are opened once', async () => {
@@ -24,7 +22,7 @@ describe('a restart by the app', () => {
     // Like an app that restarts each node when it hears that it is down.
     let restarted: Promise<unknown> | undefined;
     steps.meets('barrier 0', () => {
-      restarted ??= outcome(lifecycle.restart(b));
+      restarted ??= outcomeOf(lifecycle.restart(b));
     });
     expect(await epochs.replace('b', patient)).toBe(2);
     expect(await restarted).toBeUndefined();
@@ -54,7 +52,7 @@ describe('a restart by the app', () => {
   test('of a member that an operation stops meanwhile ends as the operation leaves the member', async () => {
     const { epochs, lifecycle, steps } = await scriptedNodes();
     const opening = steps.lasts('open b');
-    const restarted = outcome(lifecycle.restart(b));
+    const restarted = outcomeOf(lifecycle.restart(b));
     await steps.reached('open b');
     steps.meets('kill b', () => {
       // Its thread ends, and the pending calls with it.
@@ -69,7 +67,7 @@ describe('a restart by the app', () => {
   test('that fails says why, and so does the status from then on, until another succeeds', async () => {
     const { lifecycle, steps } = await scriptedNodes();
     steps.fails('open c', 'ERR_LOG_CORRUPT');
-    expect(await outcome(lifecycle.restart(c))).toBe('ERR_LOG_CORRUPT');
+    expect(await outcomeOf(lifecycle.restart(c))).toBe('ERR_LOG_CORRUPT');
     expect([lifecycle.isOpen(c), lifecycle.failureOf(c)?.code]).toEqual([false, 'ERR_LOG_CORRUPT']);
     steps.succeeds('open c');
     await lifecycle.restart(c);
@@ -82,7 +80,7 @@ describe('replace', () => {
     const { epochs, lifecycle, steps, record, folders } = await scriptedNodes();
     const before = await record();
     steps.fails('set aside b', 'ERR_DISK_FAILED');
-    expect(await outcome(epochs.replace('b', patient))).toBe('ERR_DISK_FAILED');
+    expect(await outcomeOf(epochs.replace('b', patient))).toBe('ERR_DISK_FAILED');
     await steps.reached('open b');
     expect(lifecycle.isOpen(b)).toBe(true);
     expect(await record()).toEqual(before);
@@ -101,7 +99,7 @@ describe('after a replace that has failed, its member has no vote', () => {
   const withoutVote = async () => {
     const nodes = await scriptedNodes();
     nodes.steps.fails('change 0 c anew', 'ERR_NO_QUORUM');
-    expect(await outcome(nodes.epochs.replace('c', patient))).toBe('ERR_NO_QUORUM');
+    expect(await outcomeOf(nodes.epochs.replace('c', patient))).toBe('ERR_NO_QUORUM');
     nodes.steps.succeeds('change 0 c anew');
     nodes.steps.fresh();
     return nodes;

@@ -12,6 +12,7 @@ import {
   type Signal,
   silentLog,
 } from '../../src/index.ts';
+import { outcomeOf } from '../outcomes.ts';
 import { nodes } from './nodes.ts';
 
 const restart = { max: 5, withinMs: 1_000 };
@@ -27,9 +28,6 @@ function setUp() {
   const sleep = (ms: number) => new Promise<void>((resolve) => world.clock.after(ms, resolve));
   return { ...world, a: world.node('a'), b: world.node('b'), lost, errors, warnings, sleep };
 }
-
-/** Resolves with the reply, or with the error's code. */
-const outcomeOf = (ask: Promise<unknown>): Promise<unknown> => ask.catch((error: CodedError) => error.code);
 
 type Handler = (message: string, context: ActorContext) => unknown;
 

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { DurableActors, Jobs } from '@quorate/services';
 import { expect, test } from 'vitest';
+import { patiently } from '../../../core/test/eventually.ts';
 import { Children } from '../processes/child.ts';
 
 const module = new URL('./notebook.mjs', import.meta.url);
 const { default: notebook } = await import(module.href);
 const stateMachines = { notebook: module };
 const patient = { timeoutMs: 60_000 };
-const eventually = { timeout: 60_000 };
 
 test('the first stored format opens with its states, timers and jobs', async ({ onTestFinished }) => {
   const directory = new Children(onTestFinished).folder;
@@ -24,7 +24,7 @@ test('the first stored format opens with its states, timers and jobs', async ({ 
     expect(await notebooks.get(id, patient)).toEqual(['rang', new Map([[1n, new Date(2)]])]);
   expect(await notebooks.get('removed', patient)).toBeUndefined();
 
-  await expect.poll(() => jobs.queues(patient), eventually).toMatchObject([{ completed: 4 }]);
+  await expect.poll(() => jobs.queues(patient), patiently).toMatchObject([{ completed: 4 }]);
   const inputs = ['snapshot: relayed', 'snapshot: waiting', 'log: relayed', 'log: waiting'];
   for await (const { id, result } of jobs.list(patient)) expect(result).toEqual([inputs.shift(), id]);
 
@@ -69,7 +69,7 @@ test('a timer that throws and a bug in a method cause warnings, but a rejected c
   await expect(notebooks.at('a', patient).reject()).rejects.toThrow("reading 'text'");
   await notebooks.at('a', patient).setTimer('fail', 0);
   await expect
-    .poll(() => warnings.join(), eventually)
+    .poll(() => warnings.join(), patiently)
     .toMatch(/timer "fail" of the actor "a".*out of order.*notebook\.mjs/s);
   expect(warnings.join()).toContain('TypeError');
   expect(warnings.join()).not.toContain('sold out');

@@ -96,9 +96,3 @@ export async function outage({ cluster }: AuctionHouse, durationMs: number): Pro
   await cluster.sleep(durationMs);
   await Promise.all(cluster.nodes.map((node) => cluster.faults.restart(node)));
 }
-
-export async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
-}

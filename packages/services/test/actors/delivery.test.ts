@@ -6,11 +6,12 @@ import { World } from '@quorate/simulation/internal';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Group } from '../../../consensus/src/client/groups/group.ts';
 import { Proposals } from '../../../consensus/src/replication/replica/proposals.ts';
+import { all } from '../../../core/test/sequences.ts';
 import { actorCommandKind as kind } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor, defineTask, Jobs, type Reply } from '../../src/index.ts';
 import { builtInServices, simulatedWorkerModules } from '../../src/internal.ts';
 import { intercepted } from '../intercept.ts';
-import { all, patient } from './auction-house.ts';
+import { patient } from './auction-house.ts';
 import { storage, type Way, ways } from './ways.ts';
 
 const url = new URL('simulated:counter');

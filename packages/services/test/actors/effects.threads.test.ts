@@ -6,11 +6,11 @@ import { Cluster } from '@quorate/consensus';
 import { exportFile } from '@quorate/consensus/sql/internal';
 import { DurableActors, defineDurableActor, Jobs } from '@quorate/services';
 import { expect, type TestContext, test } from 'vitest';
+import { patiently } from '../../../core/test/eventually.ts';
 import { Children } from '../processes/child.ts';
 import { accountModule, openAccounts } from './open-accounts.ts';
 
 const patient = { timeoutMs: 60_000 };
-const eventually = { timeout: 60_000 };
 const stateMachines = { left: accountModule, right: accountModule, later: accountModule };
 
 function copyOf(fixture: string, onTestFinished: TestContext['onTestFinished']): { directory: string } {
@@ -73,11 +73,11 @@ test.for(['effects', 'effects-0.3.0', 'local-outbox', 'paged'])(
     for (const id of ['snapshot', 'log']) {
       const contexts = async () =>
         (await left.get(id, patient))?.replies.map(({ ok, context }) => ok && context).sort();
-      await expect.poll(contexts, eventually).toEqual(['job', 'note', 'note']);
+      await expect.poll(contexts, patiently).toEqual(['job', 'note', 'note']);
       expect((await left.get(id, patient))?.notes).toEqual(['x'.repeat(600), 'rang']);
     }
     await expect
-      .poll(() => group.query(['counts'], patient), eventually)
+      .poll(() => group.query(['counts'], patient), patiently)
       .toMatchObject({
         actors: 2,
         actorsWithTimers: 2,
@@ -108,7 +108,7 @@ test('actors of the first format drop their version, and code without their migr
     defineDurableActor({ state: {}, methods: {} }),
     patient,
   );
-  await expect.poll(() => notebooks.get('log', patient), eventually).toEqual({ notes, copies: 1 });
+  await expect.poll(() => notebooks.get('log', patient), patiently).toEqual({ notes, copies: 1 });
   await expect(older.get('log', patient)).rejects.toMatchObject({ code: 'ERR_UPGRADE_PENDING' });
 });
 
@@ -123,7 +123,7 @@ test('an endless method fails with its name, and its actor lives on', async () =
     message: expect.stringContaining(line),
   });
   expect(await left.at('a', patient).note(1)).toBe(1);
-  await expect.poll(() => warnings.join(), eventually).toContain(`durable actors "left": ${line}`);
+  await expect.poll(() => warnings.join(), patiently).toContain(`durable actors "left": ${line}`);
 });
 
 test('actors without a quorum can be removed, with a warning that their messages are unknown', async () => {

@@ -2,6 +2,7 @@
 /** Collections from outside their actor, in simulated processes. */
 import { World } from '@quorate/simulation/internal';
 import { expect, test, vi } from 'vitest';
+import { all } from '../../../core/test/sequences.ts';
 import { GroupState } from '../../src/actors/replicated/group-state.ts';
 import { collection, DurableActors, defineDurableActor } from '../../src/index.ts';
 import { asOf } from './releases.ts';
@@ -10,12 +11,6 @@ import { oneNode, patient, play, url } from './shelf-apps.ts';
 import { storage, type Way, ways } from './ways.ts';
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);
-
-async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
-}
 
 /** The next key is the size, so a handler that sees wrong rows leaves a gap or loses an entry. */
 const append = ({ collections: { items } }: Shelf): void => items.set(items.size, 'line');

@@ -2,6 +2,7 @@
 /** The guarantees of durable actors in the simulation, and planted bugs which show that these tests can fail. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
+import { all, upTo } from '../../../core/test/sequences.ts';
 import { Scheduler } from '../../src/actors/replicated/scheduler.ts';
 import { Turn } from '../../src/actors/replicated/turn.ts';
 import { commandKind } from '../../src/format/message.ts';
@@ -11,7 +12,6 @@ import { Hold, intercepted } from '../intercept.ts';
 import { largeTuning } from '../jobs/simulated-jobs.ts';
 import {
   type AuctionHouse,
-  all,
   auction,
   openAuctions,
   outage,
@@ -20,7 +20,6 @@ import {
 } from './auction-house.ts';
 
 const dayMs = 86_400_000;
-const upTo = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
 
 async function throwChangesNothing({ cluster, auctions, open, mails, until }: AuctionHouse) {
   await using _relay = await openAuctions(cluster, await open());

@@ -6,10 +6,10 @@ import { pathToFileURL } from 'node:url';
 import { Cluster } from '@quorate/consensus';
 import { DurableActors } from '@quorate/services';
 import { expect, type TestContext, test } from 'vitest';
+import { patiently } from '../../../core/test/eventually.ts';
 import { Children } from '../processes/child.ts';
 
 const patient = { timeoutMs: 60_000 };
-const eventually = { timeout: 60_000 };
 const source = `
 import { appendFileSync } from 'node:fs';
 import { defineDurableActor } from '${new URL('../../dist/index.js', import.meta.url)}';
@@ -49,10 +49,10 @@ test('a blocking handler runs once, and a callback that throws later is reported
 }) => {
   const { module, counters, warnings } = await start(onTestFinished);
   await counters.at('a', patient).throwLater();
-  await expect.poll(() => warnings.join(), eventually).toContain('left behind');
+  await expect.poll(() => warnings.join(), patiently).toContain('left behind');
   expect(await counters.at('a', patient).block()).toBe(1);
   expect(readFileSync(new URL('./runs', module), 'utf8')).toBe('.');
-  await expect.poll(() => warnings.join(), eventually).toContain('"block" of the actor "a" is slow');
+  await expect.poll(() => warnings.join(), patiently).toContain('"block" of the actor "a" is slow');
 });
 
 test('the default deadline of opening does not count the loading of the module', async ({
@@ -118,7 +118,7 @@ test('a new thread rejects a module with other migrations, and calls succeed onc
       .add()
       .catch((error) => error);
   await expect
-    .poll(attempt, eventually)
+    .poll(attempt, patiently)
     .toMatchObject({ code: 'ERR_THREAD_REFUSED', message: expect.stringContaining(line) });
   expect((await cluster.health()).problems.join()).toContain(line);
   writeFileSync(module, source);

@@ -1,14 +1,14 @@
 // @module-tag slow
 /** Messages, replies and the outcomes of jobs on a simulated cluster. */
 import { expect, test } from 'vitest';
+import { all, upTo } from '../../../core/test/sequences.ts';
 import { actorCommandKind } from '../../src/actors/message.ts';
 import { intercepted } from '../intercept.ts';
-import { all, patient } from './auction-house.ts';
+import { patient } from './auction-house.ts';
 import { type Banks, openBank, simulateBanks } from './bank.ts';
 
 const calm = (run: (banks: Banks) => Promise<void>) =>
   simulateBanks({ algorithm: 'raft', seed: 1, faults: false }, run);
-const upTo = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
 
 test.for([
   ['raft', 1],

@@ -3,10 +3,11 @@
 import type { GroupSource } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { all } from '../../../core/test/sequences.ts';
 import { actorCommandKind as kind } from '../../src/actors/message.ts';
 import { commandKind } from '../../src/format/message.ts';
 import { intercepted } from '../intercept.ts';
-import { all, patient } from './auction-house.ts';
+import { patient } from './auction-house.ts';
 import { type Banks, openBank, simulateBanks } from './bank.ts';
 
 const calm = (run: (banks: Banks) => Promise<void>) =>

@@ -12,9 +12,10 @@ import { ReplicaSlot } from '../../../consensus/src/node/replica-slot.ts';
 import { Connection } from '../../../consensus/src/sql/engine/connection.ts';
 import { Engine } from '../../../consensus/src/sql/engine/engine.ts';
 import { GroupSlot } from '../../../consensus/src/store/node/group-slot.ts';
+import { all } from '../../../core/test/sequences.ts';
 import { DurableActors, defineDurableActor, defineTask, Jobs } from '../../src/index.ts';
 import { builtInServices, simulatedWorkerModules } from '../../src/internal.ts';
-import { all, patient } from './auction-house.ts';
+import { patient } from './auction-house.ts';
 import { type Way, ways } from './ways.ts';
 
 setFlagsFromString('--expose-gc');

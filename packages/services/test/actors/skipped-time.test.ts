@@ -3,6 +3,7 @@
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { isInCi, oneInCi } from '../../../core/test/ci-sample.ts';
+import { upTo } from '../../../core/test/sequences.ts';
 import {
   DurableActors,
   defineDurableActor,
@@ -70,7 +71,6 @@ async function signUp(cluster: WorkloadCluster) {
   return { signups, hours };
 }
 
-const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
 const receipts = upTo(7).map((day) => `day ${day}`);
 
 const weeks = isInCi ? 2 : 50;

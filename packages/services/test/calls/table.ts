@@ -3,6 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { Cluster, type Group } from '@quorate/consensus';
 import { Database, type SqlTransaction } from '@quorate/consensus/sql';
 import { ActorSystem, hasCode } from '@quorate/core';
+import { all } from '../../../core/test/sequences.ts';
 import {
   AvailableKv,
   DurableActors,
@@ -23,12 +24,6 @@ const row = <Given>(fields: Row<Given>): Row => fields;
 /** Calls a method with more arguments than its type has, as JavaScript can. */
 const loosely = <T extends object>(target: T, method: keyof T, ...given: unknown[]): Promise<unknown> =>
   Reflect.apply(target[method] as () => Promise<unknown>, target, given);
-
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const taken: T[] = [];
-  for await (const item of items) taken.push(item);
-  return taken;
-}
 
 async function first<T>(items: AsyncIterable<T>): Promise<T | undefined> {
   for await (const item of items) return item;

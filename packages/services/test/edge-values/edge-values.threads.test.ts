@@ -14,6 +14,7 @@ import {
   Names,
 } from '@quorate/services';
 import { expect, test } from 'vitest';
+import { all } from '../../../core/test/sequences.ts';
 import { Children } from '../processes/child.ts';
 
 type Echo = DurableActorDefinition<
@@ -55,12 +56,6 @@ const thrownBy = (call: Promise<unknown>): Promise<unknown> =>
     () => expect.unreachable(),
     ({ details }: CodedError) => Object(details['details']).value,
   );
-
-async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
-}
 
 async function requireAll(ways: Record<string, Promise<unknown[]>>): Promise<void> {
   const found = await Promise.all(Object.values(ways));

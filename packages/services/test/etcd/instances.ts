@@ -5,7 +5,8 @@ import { setTimeout } from 'node:timers/promises';
 import { Cluster, type ClusterOptions, type EtcdOptions } from '@quorate/consensus';
 import { type CodedError, hasCode } from '@quorate/core';
 import { expect, onTestFinished } from 'vitest';
-import { eventually, patient } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { patient } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { eventually } from '../../../core/test/eventually.ts';
 
 export const machine = (name: string): URL =>
   new URL(`../../../consensus/test/cluster/machines/${name}.mjs`, import.meta.url);

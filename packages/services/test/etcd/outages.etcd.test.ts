@@ -5,7 +5,8 @@ import { openEtcdStore } from '@quorate/consensus/internal';
 import type { CodedError } from '@quorate/core';
 import { Locks } from '@quorate/services';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { eventually, patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { eventually } from '../../../core/test/eventually.ts';
 import { machine, startInstance, Writers } from './instances.ts';
 
 const quotaBytes = 8 * 2 ** 20;

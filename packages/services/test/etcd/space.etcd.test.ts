@@ -1,7 +1,8 @@
 /** The warnings and rejections that come before etcd's quota is exceeded. */
 import { openEtcdStore } from '@quorate/consensus/internal';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually, patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { eventually } from '../../../core/test/eventually.ts';
 import { startInstance } from './instances.ts';
 
 test('health warns of a nearly full quota, and of an etcd that was never compacted', async () => {

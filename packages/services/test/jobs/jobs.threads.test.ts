@@ -9,18 +9,13 @@ import { Cluster } from '@quorate/consensus';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
+import { all } from '../../../core/test/sequences.ts';
 
 const task = new URL('../compute/task.mjs', import.meta.url);
 const patient = { timeoutMs: 30_000 };
 const eventually = { timeout: 20_000, interval: 100 };
 const directory = mkdtempSync(join(tmpdir(), 'quorate-jobs-'));
 afterAll(() => rmSync(directory, { recursive: true }));
-
-async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const collected: Item[] = [];
-  for await (const item of items) collected.push(item);
-  return collected;
-}
 
 describe('on one cluster', () => {
   let cluster: Cluster;

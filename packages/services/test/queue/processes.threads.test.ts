@@ -8,16 +8,11 @@ import { promisify } from 'node:util';
 import { Cluster } from '@quorate/consensus';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
+import { all } from '../../../core/test/sequences.ts';
 import { Children, patient } from '../processes/child.ts';
 
 const task = new URL('../compute/task.mjs', import.meta.url);
 const polling = { timeout: patient.timeoutMs };
-
-async function take<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const all: Item[] = [];
-  for await (const item of items) all.push(item);
-  return all;
-}
 
 test('when the owner and a guest are killed, each committed order has one job, which completes once', async () => {
   const children = new Children<string>(onTestFinished);
@@ -39,8 +34,8 @@ test('when the owner and a guest are killed, each committed order has one job, w
   await owner.end('SIGKILL');
   await start(12);
 
-  const orders = (await take(kv.list('orders/', patient))).map(({ key }) => key.slice('orders/'.length));
-  const queued = await take(jobs.list({ ...patient, queue: 'orders' }));
+  const orders = (await all(kv.list('orders/', patient))).map(({ key }) => key.slice('orders/'.length));
+  const queued = await all(jobs.list({ ...patient, queue: 'orders' }));
   expect(queued.map(({ id }) => id).sort()).toEqual(orders);
   expect(orders).toEqual(expect.arrayContaining(children.messages));
   const results = await Promise.all(orders.map((id) => jobs.wait(id, patient)));
@@ -48,7 +43,7 @@ test('when the owner and a guest are killed, each committed order has one job, w
   expect(signed.map((entry) => entry?.value)).toEqual(results);
 
   const ticks = async () =>
-    (await take(jobs.list({ ...patient, queue: 'ticks' }))).map(({ id }) => Number(id.slice('tick@'.length)));
+    (await all(jobs.list({ ...patient, queue: 'ticks' }))).map(({ id }) => Number(id.slice('tick@'.length)));
   await expect.poll(async () => (await ticks()).length, polling).toBeGreaterThan(2);
   const times = await ticks();
   expect(times).toEqual([...new Set(times)].sort());

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { PostgresOptions } from '@quorate/consensus';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { isInCi } from '../../../core/test/ci-sample.ts';
+import { upTo } from '../../../core/test/sequences.ts';
 import { Child } from './child.ts';
 import {
   accountModule,
@@ -31,7 +32,6 @@ const forgetful = cartModule('forgetful');
 const keyed = (idempotencyKey: string) => ({ ...patient, idempotencyKey });
 const slowly = { timeout: patient.timeoutMs, interval: 400 };
 const ascending = (numbers: number[]) => numbers.toSorted((one, other) => one - other);
-const upTo = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
 const sleepUntil = (wallMs: number) => sleep(Math.max(0, wallMs + 2 - Date.now()));
 
 function storageOf(home: Home) {

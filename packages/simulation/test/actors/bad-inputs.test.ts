@@ -1,7 +1,8 @@
 /** What a message that cannot be sent or handled costs, and what its caller learns, in virtual time. */
 import { calls, defineRejection, transfer } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { inWorkshop, outcomeOf, places, url, type Worker, waitIn, workerAt } from './workshop.ts';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
+import { inWorkshop, places, url, type Worker, waitIn, workerAt } from './workshop.ts';
 
 test.each([
   [0, 1],

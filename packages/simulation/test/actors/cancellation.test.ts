@@ -1,7 +1,8 @@
 /** `context.abortSignal` and `interruptAfterMs`, in virtual time. */
 import { calls } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
-import { inWorkshop, outcomeOf, patiently, places, url, type Worker, waitIn, workerAt } from './workshop.ts';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
+import { inWorkshop, patiently, places, url, type Worker, waitIn, workerAt } from './workshop.ts';
 
 const hastily = { timeoutMs: 100 };
 const foreverMs = 3_000_000;

@@ -1,12 +1,7 @@
 /** Pools, restarts of nodes and orderly stops, in virtual time. */
-import {
-  type ActorSystem,
-  type ActorSystemOptions,
-  type CodedError,
-  defineActor,
-  silentLog,
-} from '@quorate/core';
+import { type ActorSystem, type ActorSystemOptions, defineActor, silentLog } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
 import { type ActorSimulation, simulateActors } from '../../src/index.ts';
 
 const url = 'file:///worker.js';
@@ -60,7 +55,6 @@ async function run(
   );
 }
 
-const outcomeOf = (ask: Promise<unknown>): Promise<unknown> => ask.catch((error: CodedError) => error.code);
 const ids = (count: number): number[] => Array.from({ length: count }, (_, id) => id);
 
 test('a slow message delays only its own member', () =>

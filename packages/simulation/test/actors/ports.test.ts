@@ -3,8 +3,9 @@ import { once } from 'node:events';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { type ActorRef, type ActorSystem, defineActor, methods, silentLog, streams } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
 import { simulateActors } from '../../src/index.ts';
-import { outcomeOf, waitIn } from './workshop.ts';
+import { waitIn } from './workshop.ts';
 
 const url = 'test:actor';
 

@@ -1,7 +1,8 @@
 /** `streams`, in virtual time. */
 import { type CodedError, calls, defineActor, methods, streams } from '@quorate/core';
 import { describe, expect, expectTypeOf, test } from 'vitest';
-import { inWorkshop, outcomeOf, places, workerAt } from './workshop.ts';
+import { outcomeOf } from '../../../core/test/outcomes.ts';
+import { inWorkshop, places, workerAt } from './workshop.ts';
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, item) => item);
 

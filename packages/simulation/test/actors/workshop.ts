@@ -3,7 +3,6 @@ import {
   type ActorContext,
   type ActorSystem,
   type ActorSystemOptions,
-  type CodedError,
   defineActor,
   type MethodCall,
   methods,
@@ -112,6 +111,3 @@ export const places = ['a/worker', 'app/worker', 'pool'] as const;
 export function workerAt(system: ActorSystem, place: string): Promise<Worker> {
   return place === 'pool' ? system.pool('worker', url, { nodes: ['a'] }) : system.spawn(place, url);
 }
-
-export const outcomeOf = (ask: Promise<unknown>): Promise<unknown> =>
-  ask.catch((error: CodedError) => error.code);

@@ -2,7 +2,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { openEtcdStore, type Store } from '@quorate/consensus/internal';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { eventually, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { eventually } from '../../../core/test/eventually.ts';
 import { quotaBytes, testStore } from './store-behaviour.ts';
 
 let etcd: RealEtcd;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { hasCode } from '@quorate/core';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { thrownBy } from '../../../core/test/outcomes.ts';
 import {
   HistoryBuilder,
   HistoryRecorder,
@@ -20,15 +21,6 @@ import { arbitraryHistory } from './history-twin.ts';
 
 const invokeRead = '{"process":0,"type":"invoke","f":"read"}';
 const invokeWrite = '{"process":0,"type":"invoke","f":"write","key":"k","value":3}';
-
-function error(run: () => unknown): unknown {
-  try {
-    run();
-  } catch (thrown) {
-    return thrown;
-  }
-  return undefined;
-}
 
 describe('a malformed line is named with what is wrong', () => {
   test.each([
@@ -84,7 +76,7 @@ describe('a malformed line is named with what is wrong', () => {
       'line 2: process 1 completes an operation that it has not invoked',
     ],
   ])('%s', (line, message) => {
-    const thrown = error(() => parseHistory(`${invokeRead}\n${line}\n${invokeRead}`));
+    const thrown = thrownBy(() => parseHistory(`${invokeRead}\n${line}\n${invokeRead}`));
     expect(hasCode(thrown, 'ERR_HISTORY_INVALID')).toBe(true);
     expect((thrown as Error).message).toContain(message);
     expect(thrown).toMatchObject({ details: { line: 2 } });

@@ -1,11 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { checkLinearizability, type History, HistoryBuilder, type HistoryEvent } from '../../src/index.ts';
-
-function build(events: readonly HistoryEvent[]): History {
-  const builder = new HistoryBuilder();
-  for (const event of events) builder.add(event);
-  return builder.history();
-}
+import { checkLinearizability, type HistoryEvent } from '../../src/index.ts';
+import { build } from './build.ts';
 
 /**
  * A key on which twenty-four writes are under way when a cas completes that cannot have taken effect. Only trying every

@@ -5,21 +5,10 @@ import { keySemantics } from '../../src/history/history-models.ts';
 import { searchLinearization } from '../../src/history/linearization-search.ts';
 import { RegisterZones } from '../../src/history/register-zones.ts';
 import { constrains, observableOperations } from '../../src/history/unknown-outcome.ts';
-import {
-  checkLinearizability,
-  HistoryBuilder,
-  type HistoryEvent,
-  HistoryRecorder,
-  parseHistory,
-} from '../../src/index.ts';
+import { checkLinearizability, type HistoryEvent, HistoryRecorder, parseHistory } from '../../src/index.ts';
+import { build } from './build.ts';
 import { generatedHistories } from './generated-histories.ts';
 import { arbitraryHistory, firstUnplaceableLineByTrying, isLinearizableByTrying } from './history-twin.ts';
-
-function build(events: readonly HistoryEvent[]) {
-  const builder = new HistoryBuilder();
-  for (const event of events) builder.add(event);
-  return builder.history();
-}
 
 /** One event a row: `process type f value-or-result`. */
 function history(...rows: readonly string[]) {

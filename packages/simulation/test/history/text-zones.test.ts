@@ -8,18 +8,12 @@ import { constrains } from '../../src/history/unknown-outcome.ts';
 import {
   checkLinearizability,
   type History,
-  HistoryBuilder,
   type HistoryEvent,
   HistoryRecorder,
   InternedValues,
 } from '../../src/index.ts';
+import { build } from './build.ts';
 import { arbitraryHistory } from './history-twin.ts';
-
-function build(events: readonly HistoryEvent[]): History {
-  const builder = new HistoryBuilder();
-  for (const event of events) builder.add(event);
-  return builder.history();
-}
 
 /** Gives one read the answer of another: each text was there once, but not always then. */
 function withAnswerOf(events: readonly HistoryEvent[], to: number, from: number): HistoryEvent[] {

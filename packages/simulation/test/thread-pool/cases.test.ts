@@ -1,6 +1,7 @@
 /** Single rules of a pool that owns its threads, in virtual time. */
-import { type CodedError, calls, type PoolCall, streams, type ThreadPoolOptions } from '@quorate/core';
+import { calls, type PoolCall, streams, type ThreadPoolOptions } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { errorOf } from '../../../core/test/outcomes.ts';
 import { type Pool, Stage } from './stage.ts';
 
 async function run(
@@ -16,11 +17,6 @@ async function run(
 
 const work = (pool: Pool, ms: number, count = 1): Promise<number[]> =>
   Promise.all(Array.from({ length: count }, (_, id) => calls(pool).run(id, ms, 'work')));
-const errorOf = (call: Promise<unknown>): Promise<CodedError> =>
-  call.then(
-    () => expect.unreachable(),
-    (error) => error,
-  );
 
 test('the threads at most double at a time', () =>
   run({ threadsMax: 8 }, async (pool, stage) => {

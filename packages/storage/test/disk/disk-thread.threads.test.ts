@@ -16,6 +16,7 @@ import {
   writeDurably,
 } from '@quorate/storage';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { append } from '../wal/append.ts';
 
 let directory: string;
 let threads: DiskThread[];
@@ -71,10 +72,6 @@ async function openLog(
 
 function record(index: number, payload: Uint8Array): LogRecord {
   return { type: 'entries', group: 0, epoch: 1, entries: [{ index, reign: 1, timeMs: 0, payload }] };
-}
-
-function append(log: WriteAheadLog, ...records: LogRecord[]): Promise<void> {
-  return new Promise((resolve) => log.append(records, resolve));
 }
 
 describe('a file system on a disk thread', () => {

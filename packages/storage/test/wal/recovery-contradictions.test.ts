@@ -16,6 +16,7 @@ import {
   WriteAheadLog,
 } from '../../src/index.ts';
 import { frameMask, frameTypeAt, paddedBytes, putFrameHead, segmentSeed } from '../../src/wal/frame.ts';
+import { append } from './append.ts';
 import { describeRecords, describeRecovered, entriesRecord, promiseClock, quiet } from './log-twin.ts';
 
 /** A crash that loses everything that was not synced. */
@@ -35,10 +36,6 @@ function open(fileSystem: FileSystem = memory.mount()): Promise<WriteAheadLog> {
     segmentBytes: 1_024,
     onFailure: () => undefined,
   });
-}
-
-function append(log: WriteAheadLog, ...records: LogRecord[]): Promise<void> {
-  return new Promise((resolve) => log.append(records, resolve));
 }
 
 const payload = (seed: number): Uint8Array => new Uint8Array(300).fill(seed);

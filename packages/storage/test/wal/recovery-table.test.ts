@@ -13,6 +13,7 @@ import {
   SnapshotStore,
   WriteAheadLog,
 } from '../../src/index.ts';
+import { append } from './append.ts';
 import { describeRecords, describeRecovered, entriesRecord, promiseClock, quiet } from './log-twin.ts';
 
 const segmentBytes = 4 * 1024;
@@ -34,10 +35,6 @@ function open(fileSystem: FileSystem = memory.mount(), diskId = 'disk-a'): Promi
     diskId,
     onFailure: () => undefined,
   });
-}
-
-function append(log: WriteAheadLog, ...records: LogRecord[]): Promise<void> {
-  return new Promise((resolve) => log.append(records, resolve));
 }
 
 /** Payloads without a zero byte, of which no two are equal. */

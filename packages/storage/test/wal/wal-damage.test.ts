@@ -3,6 +3,7 @@
 import { seededRandom } from '@quorate/core';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { decodeSegment, type LogRecord, MemoryFileSystem, WriteAheadLog } from '../../src/index.ts';
+import { append } from './append.ts';
 import { describeRecords, describeRecovered, entriesRecord, promiseClock } from './log-twin.ts';
 
 const segmentBytes = 8 * 1024;
@@ -26,10 +27,6 @@ function open(
     },
     ...options,
   });
-}
-
-function append(log: WriteAheadLog, ...records: LogRecord[]): Promise<void> {
-  return new Promise((resolve) => log.append(records, resolve));
 }
 
 /** The process is killed, so that nothing records the last commit as synced. */

@@ -2,6 +2,7 @@
 /** Epochs in the log: an append is complete or absent, and a forgotten epoch does not return. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { decodeSegment, type LogRecord, MemoryFileSystem, WriteAheadLog } from '../../src/index.ts';
+import { append } from './append.ts';
 import { describeRecords, describeRecovered, entriesRecord, promiseClock, quiet } from './log-twin.ts';
 
 const first = '/log/0000000000000001.log';
@@ -22,10 +23,6 @@ function open(segmentBytes = 8 * 1024, keptBytes = async () => 0): Promise<Write
       throw error;
     },
   });
-}
-
-function append(log: WriteAheadLog, ...records: readonly LogRecord[]): Promise<void> {
-  return new Promise((resolve) => log.append(records, resolve));
 }
 
 async function recover(segmentBytes?: number): Promise<string> {

@@ -15,6 +15,7 @@ import {
   WriteAheadLog,
   writeDurably,
 } from '../../src/index.ts';
+import { append } from './append.ts';
 import { describeRecords, describeRecovered, entriesRecord, promiseClock, quiet } from './log-twin.ts';
 
 function setUp(segmentBytes = 64 * 1024, pinnedSegmentsMax = 4) {
@@ -40,10 +41,6 @@ function setUp(segmentBytes = 64 * 1024, pinnedSegmentsMax = 4) {
       onFailure: (error) => failures.push(error),
     });
   return { memory, events, failures, faulty, open };
-}
-
-function append(log: WriteAheadLog, ...records: LogRecord[]): Promise<void> {
-  return new Promise((resolve) => log.append(records, resolve));
 }
 
 const small = (index: number): LogRecord => entriesRecord(index, Uint8Array.of(index));

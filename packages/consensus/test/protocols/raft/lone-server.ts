@@ -205,3 +205,25 @@ export function appendOf(append: {
     entries: entriesOf(append.terms ?? [], prevIndex),
   };
 }
+
+export function answerRound(server: LoneServer, peer: string): void {
+  const [last] = server.heard('heartbeat').slice(-1);
+  server.receive(peer, {
+    type: 'heartbeat-reply',
+    term: server.status.reign,
+    round: last?.message.round ?? 0,
+  });
+}
+
+/** Leads term 1, and all hold its no-op. */
+export function established(past: ConstructorParameters<typeof LoneServer>[0] = {}): LoneServer {
+  const server = new LoneServer(past).lead();
+  for (const peer of server.state.peers) server.acknowledge(peer);
+  return server.listen();
+}
+
+export function leader(past: ConstructorParameters<typeof LoneServer>[0] = {}): LoneServer {
+  const server = new LoneServer(past).lead();
+  server.acknowledge('b');
+  return server.listen();
+}

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { LogIndex } from '../../../src/protocols/protocol.ts';
 import { decodeHardState } from '../../../src/protocols/raft/hard-state.ts';
-import { appendOf, LoneServer } from './lone-server.ts';
+import { appendOf, established, LoneServer } from './lone-server.ts';
 
 const voteRequest = (term: number, last: readonly [index: number, term: number]) =>
   ({ type: 'vote-request', term, lastIndex: last[0], lastTerm: last[1], transferredFrom: 0 }) as const;
@@ -11,13 +11,6 @@ const voteRequest = (term: number, last: readonly [index: number, term: number])
 function patient(past: ConstructorParameters<typeof LoneServer>[0]): LoneServer {
   const server = new LoneServer(past);
   server.pass(150);
-  return server.listen();
-}
-
-/** Leads term 1, and all hold its no-op. */
-function established(past: ConstructorParameters<typeof LoneServer>[0] = {}): LoneServer {
-  const server = new LoneServer(past).lead();
-  for (const peer of server.state.peers) server.acknowledge(peer);
   return server.listen();
 }
 

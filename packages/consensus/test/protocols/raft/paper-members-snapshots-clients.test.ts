@@ -9,13 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { ProtocolCluster } from '../../../src/protocols/conformance/cluster.ts';
 import type { RaftMessage } from '../../../src/protocols/raft/message.ts';
 import { type RaftState, raft } from '../../../src/protocols/raft/raft.ts';
-import { appendOf, LoneServer } from './lone-server.ts';
-
-function leader(past: ConstructorParameters<typeof LoneServer>[0] = {}): LoneServer {
-  const server = new LoneServer(past).lead();
-  server.acknowledge('b');
-  return server.listen();
-}
+import { appendOf, LoneServer, leader } from './lone-server.ts';
 
 const received = (index: number, reign: number, term = 5) =>
   ({ type: 'snapshot-received', from: 'b', reign: term, leads: true, last: { index, reign } }) as never;

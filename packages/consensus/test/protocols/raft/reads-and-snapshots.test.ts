@@ -1,22 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { appendOf, LoneServer } from './lone-server.ts';
-
-type Past = ConstructorParameters<typeof LoneServer>[0];
-
-function leader(past: Past = {}): LoneServer {
-  const server = new LoneServer(past).lead();
-  server.acknowledge('b');
-  return server.listen();
-}
-
-function answerRound(server: LoneServer, peer: string): void {
-  const [last] = server.heard('heartbeat').slice(-1);
-  server.receive(peer, {
-    type: 'heartbeat-reply',
-    term: server.status.reign,
-    round: last?.message.round ?? 0,
-  });
-}
+import { answerRound, appendOf, LoneServer, leader } from './lone-server.ts';
 
 describe('linearizable reads', () => {
   test('[Raft §8] a read waits for a round of heartbeats that a majority answers', () => {

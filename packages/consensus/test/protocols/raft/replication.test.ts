@@ -1,12 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { appendOf, LoneServer } from './lone-server.ts';
-
-/** A leader of term 1 that both peers follow: log [no-op], everything acknowledged. */
-function established(past: ConstructorParameters<typeof LoneServer>[0] = {}): LoneServer {
-  const server = new LoneServer(past).lead();
-  for (const peer of server.state.peers) server.acknowledge(peer);
-  return server.listen();
-}
+import { appendOf, established, LoneServer } from './lone-server.ts';
 
 describe('the leader appends', () => {
   test('[Raft §5.3] it appends a batch as new entries and sends it to all others in parallel', () => {

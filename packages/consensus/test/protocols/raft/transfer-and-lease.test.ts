@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { LogIndex } from '../../../src/protocols/protocol.ts';
 import { isReleased } from '../../../src/protocols/raft/leadership-transfer.ts';
 import type { Term } from '../../../src/protocols/raft/log.ts';
-import { appendOf, LoneServer } from './lone-server.ts';
+import { answerRound, appendOf, LoneServer } from './lone-server.ts';
 
 const leaseMs = 100;
 
@@ -12,15 +12,6 @@ function leader(): LoneServer {
   const server = new LoneServer({ options: { leaseMs } }).lead();
   server.acknowledge('b');
   return server.listen();
-}
-
-function answerRound(server: LoneServer, peer: string): void {
-  const [last] = server.heard('heartbeat').slice(-1);
-  server.receive(peer, {
-    type: 'heartbeat-reply',
-    term: server.status.reign,
-    round: last?.message.round ?? 0,
-  });
 }
 
 const transfer = (server: LoneServer, to: string): void =>

@@ -4,19 +4,13 @@ import { expect, test } from 'vitest';
 import type { ReplicaMessage } from '../../../src/format/message.ts';
 import { encodeReplicaMessage } from '../../../src/format/message-codec.ts';
 import { encodeClose, encodeOpen } from '../../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../../src/protocols/protocol.ts';
+import type { LogIndex, Reign } from '../../../src/protocols/protocol.ts';
 import { mayListen, mayPropose } from '../../../src/replication/replica/apply-queue.ts';
 import { ReplicatedState } from '../../../src/replication/state/replicated-state.ts';
+import { entry } from './entry.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 import { machine, scriptedReplica, settled, uncommittedBytesMax } from './scripted-replica.ts';
-
-const entry = (index: number, payload: Uint8Array): Entry => ({
-  index: index as LogIndex,
-  reign: 1 as Reign,
-  timeMs: 0,
-  payload,
-});
 
 /** A replica whose state does not get on, while entries of so many bytes are committed. */
 async function stuckReplica() {

@@ -1,6 +1,7 @@
 /** What follows from the state hashes that replicas report, as a table, and the exchange of these reports. */
 import type { NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
+import { thrownBy } from '../../../../core/test/outcomes.ts';
 import type { LogIndex } from '../../../src/protocols/protocol.ts';
 import { DivergenceWatch } from '../../../src/replication/replica/divergence.ts';
 import {
@@ -129,14 +130,6 @@ function watchOf(self: NodeId, voters: readonly NodeId[]) {
 }
 
 const diverged = expect.objectContaining({ code: 'ERR_STATE_DIVERGED' });
-function thrownBy(run: () => void): unknown {
-  try {
-    run();
-  } catch (error) {
-    return error;
-  }
-  return undefined;
-}
 
 describe('the watch', () => {
   test('hashes and reports at checkpoints, and not in between', () => {

@@ -4,9 +4,10 @@ import type { NodeId } from '@quorate/core';
 import { SnapshotStore, WriteAheadLog } from '@quorate/storage';
 import { expect, test } from 'vitest';
 import { encodeOpen, encodeStop } from '../../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../../src/protocols/protocol.ts';
+import type { LogIndex, Reign } from '../../../src/protocols/protocol.ts';
 import { restoreSnapshot } from '../../../src/replication/replica/snapshots/state-file.ts';
 import { ReplicatedState } from '../../../src/replication/state/replicated-state.ts';
+import { entry } from './entry.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { machine, scriptedReplica, settled } from './scripted-replica.ts';
 
@@ -85,24 +86,17 @@ test('installs that wait for a slow restore do not fail for files that a later o
   expect(state.appliedIndex).toBe(40);
 });
 
-const entryAt = (index: number, payload: Uint8Array): Entry => ({
-  index: index as LogIndex,
-  reign: 1 as Reign,
-  timeMs: 0,
-  payload,
-});
-
 /** A state that has applied the STOP of the first epoch, at 3. */
 function stateAtStop(): ReplicatedState {
   const state = new ReplicatedState(machine, firstEpoch);
   const next = { ...firstEpoch, number: 2, designatedLeader: 'a' as NodeId };
-  state.apply(entryAt(1, encodeOpen(undefined, 'one')));
-  state.apply(entryAt(2, encodeOpen(undefined, 'two')));
-  expect(state.apply(entryAt(3, encodeStop(next, 'stop')))).toMatchObject({ type: 'sealed' });
+  state.apply(entry(1, encodeOpen(undefined, 'one')));
+  state.apply(entry(2, encodeOpen(undefined, 'two')));
+  expect(state.apply(entry(3, encodeStop(next, 'stop')))).toMatchObject({ type: 'sealed' });
   return state;
 }
 
-const behindTheStop = entryAt(4, encodeOpen(undefined, 'behind the STOP'));
+const behindTheStop = entry(4, encodeOpen(undefined, 'behind the STOP'));
 
 test('what is chosen behind a STOP is not applied when the STOP comes in a snapshot', async () => {
   const { replica, snapshots, pending, state, failures } = await scriptedReplica();

@@ -7,11 +7,10 @@ import { encodeBatch, encodeOpen } from '../../../src/format/payload.ts';
 import type { Entry, LogIndex, Reign } from '../../../src/protocols/protocol.ts';
 import { ReplicatedState } from '../../../src/replication/state/replicated-state.ts';
 import { defineStateMachine } from '../../../src/replication/state-machine.ts';
+import { nested } from '../../nested.ts';
 import { firstEpoch } from './first-epoch.ts';
 
 const mebibyte = 2 ** 20;
-const nested = (levels: number): unknown =>
-  Array.from({ length: levels }).reduce((inner) => [inner], 1 as unknown);
 
 /** Gives what it is asked for. */
 const results: Readonly<Record<string, () => unknown>> = {

@@ -7,19 +7,14 @@ import { expect, test } from 'vitest';
 import type { ReplicaMessage } from '../../../src/format/message.ts';
 import { encodeReplicaMessage } from '../../../src/format/message-codec.ts';
 import { encodeOpen, encodeStop } from '../../../src/format/payload.ts';
-import type { Entry, LogIndex, Reign } from '../../../src/protocols/protocol.ts';
+import type { LogIndex, Reign } from '../../../src/protocols/protocol.ts';
 import { ReplicatedState } from '../../../src/replication/state/replicated-state.ts';
+import { entry } from './entry.ts';
 import { firstEpoch } from './first-epoch.ts';
 import { recordingClient } from './recording-client.ts';
 import { machine, scriptedReplica, settled } from './scripted-replica.ts';
 
 const node = (name: string): NodeId => name as NodeId;
-const entry = (index: number, payload: Uint8Array): Entry => ({
-  index: index as LogIndex,
-  reign: 1 as Reign,
-  timeMs: 0,
-  payload,
-});
 const stop = (next: number): Uint8Array =>
   encodeStop({ ...firstEpoch, number: next, designatedLeader: node('a') }, `to epoch ${next}`);
 

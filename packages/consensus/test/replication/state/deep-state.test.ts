@@ -6,10 +6,8 @@ import type { LogIndex, Reign } from '../../../src/protocols/protocol.ts';
 import { ReplicatedState } from '../../../src/replication/state/replicated-state.ts';
 import { SnapshotMap } from '../../../src/replication/state/snapshot-map.ts';
 import { defineStateMachine, type StateMachineDefinition } from '../../../src/replication/state-machine.ts';
+import { nested } from '../../nested.ts';
 import { firstEpoch } from '../replica/first-epoch.ts';
-
-const nested = (levels: number): unknown =>
-  Array.from({ length: levels }).reduce((inner) => [inner], 1 as unknown);
 
 /** Keeps each command as many levels down as it is told to. */
 const inOnePiece = (levels: number) =>

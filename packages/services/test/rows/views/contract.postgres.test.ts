@@ -2,7 +2,9 @@
 import { environmentOf } from '@quorate/consensus/internal';
 import { Jobs } from '@quorate/services';
 import { findRunningActors } from '@quorate/services/internal';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../core/test/eventually.ts';
+import { upTo } from '../../../../core/test/sequences.ts';
 import { isAbandoned } from '../../../src/jobs/queue/abandoned-jobs.ts';
 import { patient, type RealPostgres, Site, times } from '../site.ts';
 import { farMs, homes, inspect, openBoards, startBoards, storageOf } from './boards.ts';
@@ -16,9 +18,6 @@ afterAll(() => site[Symbol.asyncDispose]());
 
 /** It is shorter than the time after which rows compare all watches anyway. */
 const soon = { timeoutMs: 30_000 };
-const upTo = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
-const eventually = <T>(check: () => Promise<T>) =>
-  vi.waitFor(check, { timeout: patient.timeoutMs, interval: 250 });
 
 async function keysOf(entries: AsyncIterable<readonly unknown[]>): Promise<unknown[]> {
   const keys = [];

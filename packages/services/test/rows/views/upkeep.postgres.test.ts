@@ -1,12 +1,10 @@
 /** What only rows have: late timers, the vacuum, estimates, the purge after a removal, gaps in the feed, and their polls. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Jobs } from '@quorate/services';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../core/test/eventually.ts';
 import { patient, type RealPostgres, Site, times, until } from '../site.ts';
 import { farMs, homes, inspect, openBoards, startBoards, storageOf } from './boards.ts';
-
-const eventually = <T>(check: () => Promise<T>) =>
-  vi.waitFor(check, { timeout: patient.timeoutMs, interval: 500 });
 
 test.concurrent('an idle instance with several definitions, jobs and watches sends at most twice the statements of the log', {
   tags: ['long'],

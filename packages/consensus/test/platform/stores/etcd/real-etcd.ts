@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, vi } from 'vitest';
+import { expect } from 'vitest';
 import {
   etcdServer,
   etcdVersion,
@@ -15,17 +15,13 @@ import {
   type MemberPlan,
   startMember,
 } from '../../../../../bench/dist/commands/peers/member-processes.js';
+import { eventually } from '../../../../../core/test/eventually.ts';
 import type { EtcdOptions } from '../../../../src/platform/stores/etcd-options.ts';
 
 const execute = promisify(execFile);
 
 /** Deadlines are far beyond what is usual, so that a slow machine does not fail a test. */
 export const patient = { timeoutMs: 60_000 };
-
-/** Repeats `check` until it no longer throws. */
-export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: patient.timeoutMs, interval: 50 });
-}
 
 interface MemberStatus {
   readonly Status: {

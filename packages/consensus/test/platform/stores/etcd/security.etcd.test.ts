@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { openEtcdStore, type Store } from '@quorate/consensus/internal';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { eventually } from '../../../../../core/test/eventually.ts';
 import type { EtcdOptions } from '../../../../src/platform/stores/etcd-options.ts';
 import { credentialWarnings } from '../../../../src/platform/stores/store-credentials.ts';
 import { authorityIn } from './certificates.ts';
-import { eventually, RealEtcd } from './real-etcd.ts';
+import { RealEtcd } from './real-etcd.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-certificates-'));
 const issue = authorityIn(folder);

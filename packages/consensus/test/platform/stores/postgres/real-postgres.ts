@@ -17,7 +17,8 @@ import {
 import { freePorts } from '../../../../../bench/dist/platform/free-ports.js';
 import { createImage, unpackImage } from './data-image.ts';
 
-export { eventually, patient } from '../etcd/real-etcd.ts';
+export { eventually } from '../../../../../core/test/eventually.ts';
+export { patient } from '../etcd/real-etcd.ts';
 
 /** Of the role `shop`, which owns the database `shop` and has no further rights. */
 export const password = 'opensesame';
