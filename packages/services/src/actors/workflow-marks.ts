@@ -1,7 +1,7 @@
 /** All that durable actors know of workflows, so that an app without any loads none of their code. */
 import type { TroubledRuns } from '@quorate/consensus/internal';
 import { workflowTask } from '../format/queue-messages.ts';
-import { type InspectedActor, isCall } from './message.ts';
+import { type AnyCall, type InspectedActor, isCall } from './message.ts';
 
 /** This actor of a workflow's group is no run. It lists the runs that need attention. A stored format. */
 export const troublesId = '\0troubles';
@@ -16,6 +16,11 @@ export function isWorkflow(tasks: Iterable<string | URL>): boolean {
 /** This call of a run keeps the lease of a direct turn, so it must not wait behind the app's calls. */
 export function isRenewal(command: unknown): boolean {
   return isCall(command) && command[2] === 'renew';
+}
+
+/** Whether the call of a run is `start`, or `take` with that as its cause. */
+export function startsRun({ 2: method, 3: args }: AnyCall): boolean {
+  return (method === 'take' && Array.isArray(args[0]) ? args[0][0] : method) === 'start';
 }
 
 /** @param actor the one with `troublesId`, which exists only while it lists a run */

@@ -15,7 +15,7 @@ const slowWith = (room: number, ...actors: string[]): SlowMethods => ({
 
 function newCalls() {
   const clock = new ManualClock();
-  const calls = new WaitingCalls({ clock, outage: () => undefined } as unknown as RowHost, () => false);
+  const calls = new WaitingCalls({ clock, outage: () => undefined } as unknown as RowHost);
   const add = (id: string, method: string, deadlineMs = Infinity, signal?: AbortSignal) =>
     calls.add([actorCommandKind.call, id, method, []], 1, { deadlineMs, signal }, 2).catch((error) => error);
   const first = (count: number, slow: SlowMethods) => calls.first(count, slow).map(({ id }) => id);

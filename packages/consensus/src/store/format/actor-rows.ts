@@ -168,8 +168,9 @@ export interface ActorRows {
   load(request: RowRequest, turnMs: number): Promise<RowReading>;
   /** The first actors in `[from, until)`. It is linearizable. */
   list(kind: number, from: Bytes, until: Bytes): Promise<readonly (readonly [id: Bytes, row: ActorRow])[]>;
-  /** It takes effect once. @returns the actors whose changes have not counted */
-  commit(batch: RowBatch): Promise<readonly Bytes[]>;
+  newVersion(): number;
+  /** It takes effect once, and gives the changed rows the version. @returns the actors whose changes have not counted */
+  commit(batch: RowBatch, version?: number): Promise<readonly Bytes[]>;
   /** It is linearizable. */
   readJobs(kind: number, request: JobsRequest): Promise<JobsReading>;
   /** It is a commit. */

@@ -88,7 +88,11 @@ export class PrefixRows implements ActorRows {
     return page.map(([id, row]) => [bytesOf(id), rowOf(row)]);
   }
 
-  async commit(batch: RowBatch): Promise<readonly string[]> {
+  newVersion(): number {
+    return ++this.#lastVersion;
+  }
+
+  async commit(batch: RowBatch, version = this.newVersion()): Promise<readonly string[]> {
     const values = new Values();
     const { placeOf } = values;
     const changed = hashesOf(batch.kind, batch.changes);
@@ -96,7 +100,7 @@ export class PrefixRows implements ActorRows {
       ...batch,
       ...encodeContents(batch, values),
       changed: placeOf(changed.toString('latin1')),
-      version: ++this.#lastVersion,
+      version,
       defaults: batch.defaults.map(([migrations, field, value]) => ({
         migrations,
         field: bytea(field),

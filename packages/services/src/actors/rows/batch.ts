@@ -11,6 +11,7 @@ import { dueTimeOf, type LoadedActor, type View } from './view.ts';
 
 interface BatchOptions extends Pick<RowBatch, 'kind' | 'turnMs' | 'agreedMs'> {
   readonly isWake: boolean;
+  readonly hasRuns: boolean;
   readonly claims: Claims;
   /** The time after the handlers have run. */
   readonly stamp: ReturnType<RowHost['stamp']>;
@@ -29,19 +30,21 @@ export class Batch {
   readonly unreached = new Set<string>();
   readonly #view: View;
   readonly #stamp: BatchOptions['stamp'];
+  readonly #hasRuns: boolean;
   readonly #written: [LoadedActor, after: Actor | undefined, keys: readonly AddedKey[]][] = [];
 
   /** @param effects undefined if all work has to wait */
   constructor(
     view: View,
     effects: Effects | undefined,
-    { kind, turnMs, agreedMs, isWake, claims, stamp }: BatchOptions,
+    { kind, turnMs, agreedMs, isWake, hasRuns, claims, stamp }: BatchOptions,
   ) {
     const [, tag = 0, changes = [], defaults = []] = effects ?? [];
     const held = new Set(changes.flatMap(([id, baseTag]) => (baseTag === holdingTag ? [id] : [])));
     const byId = new Map(changes.filter((one) => one[1] !== holdingTag).map((one) => [one[0], one]));
     this.#view = view;
     this.#stamp = stamp;
+    this.#hasRuns = hasRuns;
     this.rows = {
       kind,
       turnMs,
@@ -106,8 +109,9 @@ export class Batch {
     const { actor: before, row } = loaded;
     const dueMs = dueTimeOf(after);
     const movesWake = this.#movesWake(loaded, dueTimeOf(before), dueMs);
-    // A handler that has only read takes effect at the snapshot, and needs no lock.
-    if (after === before && keys.length === 0 && !movesWake && !change?.[5]) return;
+    // A handler that has only read takes effect at the snapshot, and needs no lock. A guess is no snapshot.
+    const needsCheck = loaded.guesses !== undefined && change !== undefined;
+    if (after === before && keys.length === 0 && !movesWake && !change?.[5] && !needsCheck) return;
     const id = textKey(loaded.id);
     this.#written.push([loaded, after, keys]);
     this.rows.changes.push({
@@ -139,7 +143,8 @@ export class Batch {
   #movesWake({ isWoken }: LoadedActor, beforeMs: number, afterMs: number): boolean {
     const { nowMs } = this.#view.wall;
     if (beforeMs <= nowMs) return afterMs > nowMs;
-    if (isWoken) return true;
+    // The early wake of a lease would cost a poll and a round for every run of a workflow.
+    if (isWoken || (this.#hasRuns && afterMs > beforeMs)) return true;
     return afterMs < beforeMs || (Number.isFinite(beforeMs) && !Number.isFinite(afterMs));
   }
 }

@@ -15,6 +15,7 @@ import { textKey, textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';
 import type { Backlogs } from './backlogs.ts';
 import { EntryFetcher, type FetcherParts, type Misses } from './entry-fetcher.ts';
+import { absent, type LastWritten } from './last-written.ts';
 import { actorOf, unpackAnswer, unpackMessage } from './row-format.ts';
 import { type LoadedActor, View } from './view.ts';
 
@@ -25,12 +26,15 @@ export interface Need {
   readonly mail?: MailCursor | undefined;
   /** See `LoadedActor`. */
   readonly isWoken?: boolean;
+  /** Whether the actor is likely not to exist. */
+  isNew?: boolean;
 }
 
 export interface LoaderParts extends Omit<FetcherParts, 'fetch'> {
   readonly backlogs: Backlogs;
   readonly hasCollections: boolean;
   readonly kind: number;
+  readonly lastWritten: LastWritten | undefined;
   readonly rows: ActorRows;
   readonly time: AgreedTime;
   readonly onNewDefaults: () => void;
@@ -96,6 +100,28 @@ export class Loader {
     return [this.#viewOf(items.slice(0, ends[covered.length - 1]), reading, turnMs), covered];
   }
 
+  /** A view without a statement, if all these actors are remembered or new. To be called before each load for a round. */
+  guess(needs: readonly Need[], turnMs: number): View | undefined {
+    const { backlogs, time, lastWritten } = this.#parts;
+    if (lastWritten === undefined) return undefined;
+    const view = new View(backlogs, this.#defaults, time.now());
+    let isWhole = needs.length > 0;
+    for (const need of needs) {
+      const { id, key, mail, isWoken, isNew } = need;
+      const guess = lastWritten.take(id) ?? (isNew ? absent : undefined);
+      // If this guess is wrong, the next round has to load the actor.
+      if (isNew) need.isNew = false;
+      isWhole &&= key === undefined && mail === undefined && !isWoken && this.#missesOf(need) === undefined;
+      if (!isWhole || view.loaded.has(id)) continue;
+      if (guess === undefined) isWhole = false;
+      else {
+        const entries = new EntryFetcher(this.#fetching(turnMs), guess.collections);
+        view.loaded.set(id, { id, ...guess, entries, turn: undefined, isWoken: false, answers: new Map() });
+      }
+    }
+    return isWhole ? view : undefined;
+  }
+
   /** To be called when the handlers of a round have returned, or were found to be slow. */
   noteMisses(view: View, unreached: ReadonlySet<string>): void {
     if (!this.#parts.hasCollections) return;
@@ -123,6 +149,11 @@ export class Loader {
     return this.#misses[isWoken || mail ? 'wakes' : 'calls'].get(id);
   }
 
+  #fetching(turnMs: number): FetcherParts {
+    const { clock, onFailure } = this.#parts;
+    return { clock, onFailure, fetch: (id, spans) => this.#fetch(id, spans, turnMs) };
+  }
+
   /** It is a load, so a handler that waits for entries keeps its turn. */
   async #fetch(id: string, spans: readonly RowSpan[], turnMs: number): Promise<RowCollections> {
     const { kind, rows } = this.#parts;
@@ -145,9 +176,9 @@ export class Loader {
   }
 
   #viewOf(items: readonly Item[], reading: RowReading, turnMs = 0): View {
-    const { backlogs, time, clock, onFailure } = this.#parts;
+    const { backlogs, time } = this.#parts;
     const view = new View(backlogs, this.#defaults, time.now());
-    const fetching: FetcherParts = { clock, onFailure, fetch: (id, spans) => this.#fetch(id, spans, turnMs) };
+    const fetching = this.#fetching(turnMs);
     items.forEach(([need, wanted], at) => {
       const { id, key, isWoken = false } = need;
       const found = reading.items[at];
@@ -158,9 +189,10 @@ export class Loader {
         const turn = isOwn === undefined ? undefined : isOwn ? 'own' : 'other';
         view.loaded.set(id, { id, row, turn, isWoken, actor: row && actorOf(row), answers: new Map() });
       } else if (loaded.turn === 'other') return;
-      else if (wanted.spans)
-        loaded.entries = new EntryFetcher(fetching, found as RowCollections, this.#missesOf(need));
-      else if (wanted.mail) addMail(view, loaded, found as RowMail);
+      else if (wanted.spans) {
+        loaded.collections = found as RowCollections;
+        loaded.entries = new EntryFetcher(fetching, loaded.collections, this.#missesOf(need));
+      } else if (wanted.mail) addMail(view, loaded, found as RowMail);
       else if (typeof found === 'string') loaded.answers.set(key as string, unpackAnswer(found));
     });
     return view;

@@ -4,7 +4,6 @@ import { messageOf } from '@quorate/core';
 import { othersWentFirst } from '../caller/call-errors.ts';
 import { type AnyCall, actorCommandKind, turnMs } from '../message.ts';
 import { keyedOutcomeOf, outcomeOf } from '../replicated/call-outcomes.ts';
-import { isRenewal } from '../workflow-marks.ts';
 import type { Backlogs } from './backlogs.ts';
 import type { Loader, Need } from './loader.ts';
 import { MailCursors } from './mail-cursors.ts';
@@ -67,7 +66,7 @@ export class RoundQueue {
       roomFor: (run) => slowTurns.roomFor(run, parts.threads),
       threadsFor: (run) => slowTurns.threadsFor(run),
     };
-    this.#calls = new WaitingCalls(parts.host, (call) => parts.hasRuns && isRenewal(call));
+    this.#calls = new WaitingCalls(parts.host, parts.hasRuns);
     this.#wakes = parts.wakes;
     this.#cursors = new MailCursors(parts.host.clock);
     this.#steps = new Steps(parts.host.clock, () => this.#step());
@@ -172,7 +171,7 @@ export class RoundQueue {
             : keyedOutcomeOf(stored, view.keys, call),
         );
     });
-    const hasAdvanced = running.some(({ id }) => !lost.has(id));
+    const hasAdvanced = running.some(({ id }) => !lost.has(id) || view.loaded.get(id)?.guesses);
     return { done: covered.length - discarded - passedOver, discarded, passedOver, hasAdvanced };
   }
 
@@ -216,7 +215,8 @@ export class RoundQueue {
   async #load<One extends Need>(needs: readonly One[]): Promise<[View, covered: One[]]> {
     const { backlogs, loader } = this.#parts;
     if (backlogs.isOutdated) await backlogs.count();
-    return loader.read(needs, this.#turnMs);
+    const guessed = loader.guess(needs, this.#turnMs);
+    return guessed ? [guessed, [...needs]] : loader.read(needs, this.#turnMs);
   }
 
   async #run(view: View, calls: readonly AnyCall[]): Promise<RoundResult> {

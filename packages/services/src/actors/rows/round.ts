@@ -15,6 +15,7 @@ import type { ActorCode } from '../thread/task-runner.ts';
 import type { AgreedTime } from './agreed-time.ts';
 import { Batch } from './batch.ts';
 import type { Claims } from './batch-contents.ts';
+import type { LastWritten } from './last-written.ts';
 import type { View } from './view.ts';
 
 export interface RoundParts {
@@ -29,6 +30,8 @@ export interface RunnerParts extends RoundParts {
   readonly newClaims: () => Claims;
   /** Called when the handlers have returned, or were found to be slow. */
   readonly onPrepared: (view: View, unreached: ReadonlySet<string>) => void;
+  /** Only for the runs of a workflow. */
+  readonly lastWritten: LastWritten | undefined;
   readonly onStored: (output: Pick<RowContents, 'sent' | 'jobs'>) => void;
 }
 
@@ -59,7 +62,7 @@ export class RoundRunner {
 
   /** One at a time. Without calls it runs the due timers and messages. Afterwards the view shows what has counted. */
   async run(view: View, calls: readonly AnyCall[], turnMs: number): Promise<RoundResult> {
-    const { host, kind, threads, time, newClaims, onPrepared, onStored } = this.#parts;
+    const { host, kind, threads, time, newClaims, onPrepared, onStored, lastWritten } = this.#parts;
     this.#view = view;
     const prepared = await this.proposer.prepare(calls, {
       clock: host.clock,
@@ -77,7 +80,8 @@ export class RoundRunner {
     // Rounds of several definitions can commit in another order than they were loaded in, so the view's time could fall.
     const agreedMs = time.now().nowMs;
     const claims = newClaims();
-    const batch = new Batch(view, effects, { kind, turnMs, agreedMs, isWake, claims, stamp: host.stamp() });
+    const terms = { kind, turnMs, agreedMs, isWake, claims, hasRuns: lastWritten !== undefined };
+    const batch = new Batch(view, effects, { ...terms, stamp: host.stamp() });
     const { rows, withMail, reached, unreached } = batch;
     onPrepared(view, unreached);
     const logged = (entry?.commands ?? []) as RoundResult['logged'];
@@ -85,10 +89,14 @@ export class RoundRunner {
     try {
       // The load may have seen a commit that the standby lacks. Only a later commit shows that an answer will last.
       const hasAnswers = logged.some((call) => call[1] !== undefined);
-      const lost = new Set(!hasAnswers && batch.isEmpty ? [] : (await host.rows.commit(rows)).map(textOf));
+      const version = host.rows.newVersion();
+      const lost = new Set(
+        !hasAnswers && batch.isEmpty ? [] : (await host.rows.commit(rows, version)).map(textOf),
+      );
       const counts = ({ id }: { readonly id: string }): boolean => !lost.has(textOf(id));
       onStored({ sent: rows.sent.filter(counts), jobs: rows.jobs.filter(counts) });
       batch.applyToView(lost);
+      lastWritten?.note(view, rows, version, lost);
       stored = effects?.[2].map(([id]) => !lost.has(id)) ?? [];
       return { logged, stored, lost, withMail, reached, unreached };
     } finally {

@@ -10,6 +10,7 @@ import { isWorkflow } from '../workflow-marks.ts';
 import { Backlogs } from './backlogs.ts';
 import type { Claims } from './batch-contents.ts';
 import { isJobCommand, JobOutbox } from './job-outbox.ts';
+import { LastWritten } from './last-written.ts';
 import { Loader } from './loader.ts';
 import { markOf, type Polled, type Poller } from './poller.ts';
 import { ReadQueue } from './reading/read-queue.ts';
@@ -57,8 +58,10 @@ export class RowGroup implements RowKind, Polled {
     const { host } = parts;
     const backlogs = new Backlogs(parts);
     const hasRuns = isWorkflow(parts.code.handlers.tasks.values());
+    const lastWritten = hasRuns ? new LastWritten() : undefined;
     const runner = new RoundRunner({
       ...parts,
+      lastWritten,
       newClaims: () => {
         const byName = new Map<string, Claims | undefined>();
         return (message) => {
@@ -78,6 +81,7 @@ export class RowGroup implements RowKind, Polled {
       rows: host.rows,
       clock: host.clock,
       backlogs,
+      lastWritten,
       hasCollections: parts.code.handlers.collections.size > 0,
       onFailure: (line) => this.noteFailure(line),
       // During a rollout, older code withdraws the default of a field that this code has added.

@@ -1,5 +1,5 @@
 /** Some actors as one snapshot shows them. It is what a proposer reads in place of the state of a group. */
-import type { ActorRow, MailCursor } from '@quorate/consensus/internal';
+import type { ActorRow, MailCursor, RowCollections } from '@quorate/consensus/internal';
 import type { Message } from '../message.ts';
 import type { ProposerState } from '../proposer/proposer-state.ts';
 import { type Actor, wakeTimeOf } from '../replicated/actor-table.ts';
@@ -14,7 +14,9 @@ import type { EntryFetcher } from './entry-fetcher.ts';
 
 export interface LoadedActor {
   readonly id: string;
-  readonly row: ActorRow | undefined;
+  readonly row: Pick<ActorRow, 'version'> | undefined;
+  /** Set if it was not loaded, to the number of such rounds in a row. No answer counts until the commit has compared it. */
+  readonly guesses?: number;
   /** Whose turn it is, if instances compete for the actor. */
   readonly turn: 'own' | 'other' | undefined;
   /** These two follow the commit of their round. Only the idempotency keys of its calls are loaded. */
@@ -26,6 +28,7 @@ export interface LoadedActor {
   keepsTurn?: boolean;
   /** Only in a round, and if the definition has collections. */
   entries?: EntryFetcher;
+  collections?: RowCollections;
   /** How many of its messages were loaded, whether others are ready too, and where their lanes are. */
   mail?: { readonly count: number; readonly hasMore: boolean; readonly found: MailCursor };
 }

@@ -4,6 +4,7 @@ import { othersWentFirst } from '../caller/call-errors.ts';
 import { type AnyCall, isKeyed } from '../message.ts';
 import { describeThreadless } from '../proposer/entry-plan.ts';
 import type { Run } from '../thread/ban-list.ts';
+import { isRenewal, startsRun } from '../workflow-marks.ts';
 import type { Need } from './loader.ts';
 import type { Patience } from './reading/read-queue.ts';
 import { Request } from './request.ts';
@@ -31,17 +32,18 @@ const neededMsMax = 1_500;
 
 export class WaitingCalls {
   readonly #host: RowHost;
-  readonly #isUrgent: (call: AnyCall) => boolean;
-  /** They go before all others. */
+  readonly #hasRuns: boolean;
+  /** The renewals of leases go before all other calls. */
   readonly #urgent = new Set<WaitingCall>();
   readonly #ordinary = new Set<WaitingCall>();
   /** A method has a line for each number of threads that its actors may use, so that only the first call has to be tried. */
   readonly #threadless = new Map<string, Set<WaitingCall>>();
   #arrivals = 0;
 
-  constructor(host: RowHost, isUrgent: (call: AnyCall) => boolean) {
-    this.#isUrgent = isUrgent;
+  /** @param hasRuns whether the actors are the runs of a workflow */
+  constructor(host: RowHost, hasRuns = false) {
     this.#host = host;
+    this.#hasRuns = hasRuns;
   }
 
   get isEmpty(): boolean {
@@ -70,7 +72,8 @@ export class WaitingCalls {
       arrival: this.#arrivals++,
       bytes,
       request,
-      line: this.#isUrgent(call) ? this.#urgent : this.#ordinary,
+      isNew: this.#hasRuns && startsRun(call),
+      line: this.#hasRuns && isRenewal(call) ? this.#urgent : this.#ordinary,
       lateAtMs,
     };
     if (this.#ordinary.size >= roundSize) request.awaits = othersWentFirst;
