@@ -13,6 +13,13 @@ export function isWorkflow(tasks: Iterable<string | URL>): boolean {
   return [...tasks].some((task) => String(task) === workflowTask);
 }
 
+const callsOfWorkers = new Set(['take', 'begin', 'ask', 'record', 'finish', 'release', 'renew', 'giveBack']);
+
+/** These calls of a run do a bounded amount of work and run no code of the app, so they need no handler thread. */
+export function isCallOfWorker(command: unknown): boolean {
+  return isCall(command) && callsOfWorkers.has(command[2]);
+}
+
 /** This call of a run keeps the lease of a direct turn, so it must not wait behind the app's calls. */
 export function isRenewal(command: unknown): boolean {
   return isCall(command) && command[2] === 'renew';

@@ -30,6 +30,8 @@ export interface ProposerState
   readonly wall: Readonly<Pick<WallTime, 'nowMs' | 'startMs'>>;
   /** Set if collections are not at hand. It returns the answer to a `Question`, and may call `answer` several times. */
   readonly fetchFor?: (question: Question, answer: (stored: StoredCollections) => unknown) => unknown;
+  /** Whether `fetchFor` can return a promise, for which only a handler thread can wait. */
+  readonly mayWait?: boolean;
   /** If it is set, the proposer adds the actors whose slow handlers have to wait for a thread, each with that run. */
   readonly threadless?: Map<string, Run>;
   /** See `ActorTable`. */

@@ -18,6 +18,7 @@ import type { ObstacleOf } from '../replicated/group-state.ts';
 import type { Question } from '../thread/actor-collections.ts';
 import { failureOf, readSteps, type Step, type TurnRequest, type Warning } from '../thread/exchange.ts';
 import { TurnServer } from '../thread/turn-server.ts';
+import { isCallOfWorker, isWorkflow } from '../workflow-marks.ts';
 import { Bans } from './bans.ts';
 import { answerQuestion } from './collection-answers.ts';
 import { Contention } from './contention.ts';
@@ -55,6 +56,7 @@ export class Proposer implements EffectSource {
   mayLackDefaults: boolean;
   readonly #state: () => ProposerState;
   readonly #parts: EntryParts;
+  readonly #hasRuns: boolean;
   readonly #inFlight = new InFlight();
   readonly #contention = new Contention();
   readonly #dueWork = new DueWork();
@@ -75,6 +77,7 @@ export class Proposer implements EffectSource {
     // Defaults are recorded from the same version on as dictionaries.
     this.mayLackDefaults = code.keepsDictionaries;
     this.#state = state;
+    this.#hasRuns = isWorkflow(code.handlers.tasks.values());
     this.#parts = {
       ...code,
       keys,
@@ -112,7 +115,9 @@ export class Proposer implements EffectSource {
     if (request === undefined) return this.#finish(entry, []);
     const { threads, clock } = proposing;
     const answer = (question: unknown): unknown => this.#answer(entry, question as Question);
-    if (threads === undefined) return this.#finish(entry, serveHere(this.#parts, request, clock, answer));
+    const isQuick = this.#hasRuns && commands.length > 0 && commands.every(isCallOfWorker);
+    if (threads === undefined || (isQuick && !this.#state().mayWait))
+      return this.#finish(entry, serveHere(this.#parts, request, clock, answer));
     const exchange = new TurnExchange(this.#exchangeParts, entry.plan.tasks, request, answer);
     threads.run(exchange);
     return exchange.settled.then(() => this.#finish(entry, exchange.steps, exchange));

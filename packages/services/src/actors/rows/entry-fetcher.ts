@@ -50,6 +50,11 @@ export class EntryFetcher {
     return this.#trips > 0;
   }
 
+  /** Otherwise a miss discards the run, after which the actor asks nothing more in this round. */
+  get mayWait(): boolean {
+    return this.#isRoundOver || this.#misses.discardedRuns >= discardedRunsMax;
+  }
+
   get wasAsked(): boolean {
     return this.#wasAsked;
   }
@@ -70,7 +75,7 @@ export class EntryFetcher {
     const [result, missing] = this.#attempt(question, answer);
     if (missing.length === 0) return result;
     const { spans, discardedRuns } = this.#misses;
-    if (this.#isRoundOver || discardedRuns >= discardedRunsMax) return this.#fetch(question, answer, missing);
+    if (this.mayWait) return this.#fetch(question, answer, missing);
     this.#misses = { spans: [...spans, ...missing], discardedRuns: discardedRuns + 1 };
     this.discarded = 'missed';
     return undefined;

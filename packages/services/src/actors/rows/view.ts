@@ -84,6 +84,10 @@ export class View implements ProposerState {
     this.wall = wall;
   }
 
+  get mayWait(): boolean {
+    return this.ready.some(({ entries }) => entries?.mayWait);
+  }
+
   /** Those that need not wait for another instance. */
   get ready(): LoadedActor[] {
     return [...this.loaded.values()].filter(({ turn }) => turn !== 'other');
