@@ -101,10 +101,11 @@ export class DirectTurns {
   /** Only the queue can apply a pause or a limit. */
   async #isQueueOpen(): Promise<boolean> {
     const { name, services } = this.#parts;
-    const query = services.query<boolean>(['isQueueOpen', workflowQueueOf(name)], { timeoutMs: closedMs });
-    if (await query.catch(ignore)) return true;
-    this.#close();
-    return false;
+    const isOpen = await services
+      .query<boolean>(['isQueueOpen', workflowQueueOf(name)], { timeoutMs: closedMs })
+      .catch(() => false);
+    if (!isOpen) this.#close();
+    return isOpen;
   }
 
   #close(): void {

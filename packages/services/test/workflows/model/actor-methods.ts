@@ -7,6 +7,7 @@ type Run = { readonly id: string; readonly state: RunState };
 type Methods = {
   start(run: Run, ...given: unknown[]): unknown;
   record(run: Run, lease: Lease, event: Extract<Entry, { kind: 'settled' }>): unknown;
+  take(run: Run, ...given: unknown[]): [unknown, { state: RunState } | null];
   begin(...given: unknown[]): { entries: [number, Entry][] } | null;
 };
 

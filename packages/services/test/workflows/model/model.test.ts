@@ -1,6 +1,7 @@
 // @module-tag slow
 /**
  * Drawn programs on workers that are killed, frozen and cut off at any point, and replaced by other versions of the code.
+ * Most workers are eager, so direct turns alternate with jobs.
  * `SEEDS=1-100` in the environment runs these seeds.
  */
 import { expect, test } from 'vitest';

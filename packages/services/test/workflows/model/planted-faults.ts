@@ -51,6 +51,28 @@ export const plantedFaults: Record<string, PlantedFault> = {
             record(run, [runId, run.state.epoch], event),
       ),
   },
+  'a direct turn is not fenced': {
+    finding: ofReplay,
+    plant() {
+      const direct = new Set<string>();
+      const taking = wrap('take', (take) => (...given) => {
+        const [answer, taken] = take(...given);
+        if (taken !== null) direct.add(`${taken.state.runId},${taken.state.epoch}`);
+        return [answer, taken];
+      });
+      const recording = wrap(
+        'record',
+        (record) => (run, lease, event) =>
+          record(run, direct.has(lease.join()) ? [lease[0], run.state.epoch] : lease, event),
+      );
+      return {
+        [Symbol.dispose]() {
+          taking[Symbol.dispose]();
+          recording[Symbol.dispose]();
+        },
+      };
+    },
+  },
   'arguments are not checked': {
     finding: ofReplay,
     plant: () =>

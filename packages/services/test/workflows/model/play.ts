@@ -43,7 +43,7 @@ export async function play(cluster: WorkloadCluster): Promise<EndedRun[]> {
   const orders = range(runCount).map(async (at) => {
     const plan = drawRun(random, at === 0 && random.chance(0.3));
     const starter = starters[random.below(starters.length)] as Starter;
-    receipts.set(`run ${at}`, await order(cluster, starter, `run ${at}`, plan));
+    receipts.set(`run ${at}`, await order(cluster, workers, starter, `run ${at}`, plan));
   });
   await workers.sufferDuring(Promise.all(orders));
   const operator = new Operator({ cluster, runs, actors, workers, outside });

@@ -6,6 +6,7 @@ import { expect } from 'vitest';
 import { patient } from '../contract.ts';
 import { type Attempt, type Code, definitionOf } from './code.ts';
 import type { Outside } from './outside.ts';
+import type { Plan } from './plan.ts';
 
 export const faultyMs = 16_000;
 const ttlMs = 1_000;
@@ -14,6 +15,7 @@ const names = ['left', 'right'];
 export class Workers {
   readonly #cluster: WorkloadCluster;
   readonly #outside: Outside;
+  readonly #opened = new Map<string, { readonly version: number; readonly runs: Workflows<Plan, string> }>();
   readonly #struck = new Set<string>();
   #isFaulty = true;
 
@@ -25,6 +27,16 @@ export class Workers {
 
   deploy(code: Code): void {
     for (const name of names) this.#start(name, code);
+  }
+
+  /** The runs as one of the workers has opened them, unless it has another version. It may soon be struck. */
+  draw(version?: number): Workflows<Plan, string> | undefined {
+    const { random } = this.#cluster;
+    const name = random.chance(0.5) ? 'left' : 'right';
+    const opened = this.#opened.get(name);
+    // A worker that survives its strike tries the fencing.
+    if (random.chance(0.15)) void this.#strike(name, random.next() * 8, 0.2);
+    return version === undefined || opened?.version === version ? opened?.runs : undefined;
   }
 
   /** Causes faults until they and `load` have ended, and then heals them. */
@@ -51,16 +63,19 @@ export class Workers {
         // The next milliseconds have the commits, which a fault at a random time would rarely meet.
         if (random.chance(0.04)) void this.#strike(name, random.next() * 8);
       });
-    Workflows.open(client, 'order', definitionOf(code, attempt), { ...patient, ttlMs }).catch(
+    const options = { ...patient, ttlMs, eager: random.chance(0.8) };
+    this.#opened.delete(name);
+    Workflows.open(client, 'order', definitionOf(code, attempt), options).then(
+      (runs) => this.#opened.set(name, { version: code.version, runs }),
       (error: unknown) => expect(error).toMatchObject({ code: 'ERR_STOPPED' }),
     );
   }
 
-  async #strike(name: string, afterMs: number): Promise<void> {
+  async #strike(name: string, afterMs: number, killChance = 0.5): Promise<void> {
     const { random, faults, clock, nodes } = this.#cluster;
     await pause(clock, afterMs);
     if (!this.#isFaulty || this.#struck.has(name)) return;
-    if (random.chance(0.5)) return this.#start(name, this.#drawCode());
+    if (random.chance(killChance)) return this.#start(name, this.#drawCode());
     this.#struck.add(name);
     await (random.chance(0.5) ? faults.pause(name) : faults.isolate(name, 'out'));
     await pause(clock, random.below(4 * ttlMs));
