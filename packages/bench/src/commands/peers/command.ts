@@ -18,6 +18,7 @@ import {
 import { defineMeasurement } from '../define-measurement.ts';
 import { etcd } from './etcd.ts';
 import { bullmq } from './jobs/bullmq.ts';
+import { type JobLoad, workflowOperations } from './jobs/job-system.ts';
 import { jobRunCount, measureJobs, runJobs } from './jobs/measure-jobs.ts';
 import { quorateJobsWith } from './jobs/quorate-jobs.ts';
 import { jobTables } from './jobs/result.ts';
@@ -30,6 +31,7 @@ import { redis } from './redis.ts';
 import { type PeerConditions, peerTables } from './result.ts';
 import { workflowSystems } from './workflows/measure-workflows.ts';
 import { runWorkflows } from './workflows/run-workflows.ts';
+import type { WorkflowSystem } from './workflows/workflow-system.ts';
 
 interface PeersFlags extends OperationFlags {
   readonly algorithm: string[];
@@ -85,9 +87,10 @@ The workload waiting-jobs needs the same. It runs 1,000 tasks at once that each
 wait for a second, and also shows how much memory they add.
 
 The workload workflows runs three empty steps on one node, whatever --peer and
---algorithm say: on Quorate's log, on its rows, on DBOS and on Restate. It runs
-alone and with 64 in flight unless --clients is given. Each run has a new
-process, so give it a --warm-up of 10s. It needs:
+--algorithm say: on Quorate's log and its rows, with and without eager, on DBOS
+and on Restate. Further tables have steps with undos, and PostgreSQL behind a
+delay of 1 ms. It runs alone and with 64 in flight unless --clients is given.
+Each run has a new process, so give it a --warm-up of 10s. It needs:
   apt install postgresql; npm install pg @dbos-inc/dbos-sdk
   npm install @restatedev/restate-sdk @restatedev/restate-server
 
@@ -189,9 +192,10 @@ function planOf(flags: PeersFlags, command: Command) {
     ...conditions,
     systems: workflowSystems,
     run: runWorkflows,
-    loads: flags.workload.includes('workflows')
-      ? (hasClients ? flags.clients : [1, 64]).map((clients) => ({ operation: 'workflow', clients }) as const)
-      : [],
+    fits: ({ operations }: WorkflowSystem, { operation }: JobLoad) => operations.includes(operation),
+    loads: (flags.workload.includes('workflows') ? workflowOperations : []).flatMap((operation) =>
+      (hasClients ? flags.clients : [1, 64]).map((clients) => ({ operation, clients })),
+    ),
   };
   const peerRunCount = plansOf(options).flat().length * flags.repeat;
   const runCount = peerRunCount + jobRunCount(jobOptions) + jobRunCount(workflowOptions);

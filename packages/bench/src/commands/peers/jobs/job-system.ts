@@ -3,9 +3,13 @@ import type { Peer } from '../peer.ts';
 
 /**
  * `enqueue` stores jobs while no worker runs. `complete` also waits until each has been run and its result stored.
- * `wait` does the same with a task that waits for a second. `workflow` starts a run, and waits for its result.
+ * `wait` does the same with a task that waits for a second.
  */
-export type JobOperation = 'enqueue' | 'complete' | 'wait' | 'workflow';
+export type JobOperation = 'enqueue' | 'complete' | 'wait' | WorkflowOperation;
+
+/** Each starts a run, and waits for its result. `jobs/result.ts` says how they differ. */
+export const workflowOperations = ['workflow', 'workflow-undos', 'workflow-distant'] as const;
+export type WorkflowOperation = (typeof workflowOperations)[number];
 
 export interface JobLoad {
   readonly operation: JobOperation;

@@ -21,11 +21,13 @@ export interface JobsOptions<System> extends Periods {
   readonly systems: readonly System[];
   readonly loads: readonly JobLoad[];
   readonly repeat: number;
+  /** Without it, every system gets every load. */
+  fits?(system: System, load: JobLoad): boolean;
   run(system: System, directory: string, load: JobLoad, periods: Periods): Promise<JobRun>;
 }
 
-export function jobRunCount({ systems, loads, repeat }: JobsOptions<unknown>): number {
-  return loads.length * systems.length * repeat;
+export function jobRunCount({ systems, loads, repeat, fits }: JobsOptions<unknown>): number {
+  return loads.flatMap((load) => systems.filter((system) => fits?.(system, load) ?? true)).length * repeat;
 }
 
 /** A system that is missing or fails has a row that says so, and the others run. */
@@ -40,7 +42,8 @@ export async function measureJobs<System extends Pick<JobSystem, 'name' | 'ackno
   const rows: JobRow[] = [];
   let done = 0;
   for (const load of options.loads) {
-    const series = found.map((one) => ({ ...one, runs: [] as (JobRun | CodedError)[] }));
+    const fitting = found.filter(({ system }) => options.fits?.(system, load) ?? true);
+    const series = fitting.map((one) => ({ ...one, runs: [] as (JobRun | CodedError)[] }));
     for (let round = 0; round < options.repeat; round++) {
       for (const { system, status, runs } of inOrderOfRound(series, round)) {
         onProgress(done++ / jobRunCount(options), `${system.name}, ${load.operation}, ${load.clients}`);

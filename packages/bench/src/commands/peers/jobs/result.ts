@@ -31,6 +31,8 @@ const titles: Readonly<Record<JobOperation, string>> = {
   complete: 'jobs, complete: acknowledged when the job has run and its result is stored',
   wait: 'jobs, wait: each waits for a second; added MB excludes the Redis server',
   workflow: 'workflows: three empty steps on one node, until the caller has the result',
+  'workflow-undos': 'workflows with undos: the beginning of each step is stored too',
+  'workflow-distant': 'workflows with a distant database: each answer of PostgreSQL is delayed by 1 ms',
 };
 
 const jobsDifference = `Quorate keeps three replicas in this process, and runs each job in a thread,
@@ -38,11 +40,11 @@ except that waiting jobs run with threads: false.
 BullMQ has one Redis process, and runs each job in the calling thread.`;
 
 const workflowsDifference = `Each system has one app process, which starts the runs and executes their steps.
-DBOS runs a workflow in its caller, Quorate in a job, and Restate over HTTP.
-Every result is checked.`;
+DBOS and eager Quorate run a workflow in its caller. Otherwise Quorate runs it in
+a job, and Restate over HTTP. Every result is checked.`;
 
 export function jobTables(rows: readonly JobRow[], repeat: number): string {
-  const difference = rows[0]?.operation === 'workflow' ? workflowsDifference : jobsDifference;
+  const difference = rows[0]?.operation.startsWith('workflow') ? workflowsDifference : jobsDifference;
   const tables = [...new Set(rows.map((row) => row.operation))].map(
     (operation) => `${titles[operation]}\n${tableOf(rows.filter((row) => row.operation === operation))}`,
   );
@@ -74,7 +76,9 @@ function tableOf(rows: readonly JobRow[]): string {
   return renderTable<JobRow>(
     [systemColumn, figure('in\nflight', ({ clients }) => showCount(clients))],
     [
-      measured(rows[0]?.operation === 'workflow' ? 'runs/s' : 'jobs/s', ({ perSecond }) => rate(perSecond)),
+      measured(rows[0]?.operation.startsWith('workflow') ? 'runs/s' : 'jobs/s', ({ perSecond }) =>
+        rate(perSecond),
+      ),
       measured('lowest\nhighest', ({ runs }) => {
         const rates = runs.map(({ perSecond }) => perSecond);
         return `${rate(Math.min(...rates))}\n${rate(Math.max(...rates))}`;

@@ -4,9 +4,9 @@ import { answerRequests } from '../../../platform/called-process.ts';
 import { type AppRequests, measureRuns, workflowSystems } from './measure-workflows.ts';
 
 answerRequests({
-  async measure(name, place, clients, periods) {
+  async measure(name, place, { operation, clients }, periods) {
     const system = workflowSystems.find((one) => one.name === name);
     invariant(system !== undefined, 'both processes have the same systems');
-    return measureRuns(await system.openApp(place), clients, periods);
+    return measureRuns(await system.openApp(place, operation), clients, periods);
   },
 } satisfies AppRequests);

@@ -20,6 +20,7 @@ export const dbos: WorkflowSystem = {
   name: 'DBOS',
   acknowledgement: syncedOnce('one PostgreSQL server'),
   find: async () => missingForPostgres(sdk) ?? { system: `DBOS ${versionOf(sdk)}` },
+  operations: ['workflow', 'workflow-distant'],
   withServer: withPostgres,
   async openApp(systemDatabaseUrl) {
     // The user's variables could lead it to another database, or to a hosted service.

@@ -1,4 +1,5 @@
 /** The systems for workflows, and the load that the app of each gets. */
+import type { JobLoad } from '../jobs/job-system.ts';
 import { measureOperation, type Periods } from '../jobs/measure-jobs.ts';
 import type { JobRun } from '../jobs/result.ts';
 import { dbos } from './dbos.ts';
@@ -6,10 +7,14 @@ import { quorateOnLog, quorateOnRows } from './quorate-workflows.ts';
 import { restate } from './restate.ts';
 import { type RunWorkflow, stepCount } from './workflow-system.ts';
 
-export const workflowSystems = [quorateOnLog, quorateOnRows, dbos, restate];
+export const workflowSystems = [
+  ...[quorateOnLog, quorateOnRows].flatMap((way) => [way(false), way(true)]),
+  dbos,
+  restate,
+];
 
 export type AppRequests = {
-  readonly measure: (system: string, place: string, clients: number, periods: Periods) => Promise<JobRun>;
+  readonly measure: (system: string, place: string, load: JobLoad, periods: Periods) => Promise<JobRun>;
 };
 
 /** Runs alone are too few to get the code compiled. */

@@ -3,28 +3,43 @@ import { join } from 'node:path';
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
 import { defineWorkflow, Workflows, workflowActorUrl } from '@quorate/services';
 import { unhurried } from '../../../workloads/kind.ts';
+import { type JobOperation, workflowOperations } from '../jobs/job-system.ts';
 import { missingForPostgres, withPostgres } from '../postgres-server.ts';
 import { type RunWorkflow, stepCount, syncedOnce, type WorkflowSystem } from './workflow-system.ts';
 
-export const quorateOnLog: WorkflowSystem = {
-  name: 'Quorate',
-  acknowledgement: syncedOnce("one node in the app's process"),
-  find: async () => ({ system: quorateOnLog.name }),
-  withServer: (directory, work) => work(join(directory, 'data')),
-  openApp: (directory) => openApp({ nodes: 1, storage: { directory } }),
-};
+export function quorateOnLog(eager: boolean): WorkflowSystem {
+  const name = eager ? 'Quorate, eager' : 'Quorate';
+  return {
+    name,
+    acknowledgement: syncedOnce("one node in the app's process"),
+    operations: ['workflow', 'workflow-undos'],
+    find: async () => ({ system: name }),
+    withServer: (directory, work) => work(join(directory, 'data')),
+    openApp: (directory, operation) => openApp({ nodes: 1, storage: { directory } }, eager, operation),
+  };
+}
 
-export const quorateOnRows: WorkflowSystem = {
-  name: 'Quorate on rows',
-  acknowledgement: syncedOnce('one PostgreSQL server'),
-  find: async () => missingForPostgres('pg') ?? { system: quorateOnRows.name },
-  withServer: withPostgres,
-  openApp: (url) => openApp({ storage: { postgres: { url, actors: 'rows' } } }),
-};
+export function quorateOnRows(eager: boolean): WorkflowSystem {
+  const name = eager ? 'Quorate on rows, eager' : 'Quorate on rows';
+  return {
+    name,
+    acknowledgement: syncedOnce('one PostgreSQL server'),
+    operations: workflowOperations,
+    find: async () => missingForPostgres('pg') ?? { system: name },
+    withServer: withPostgres,
+    openApp: (url, operation) =>
+      openApp({ storage: { postgres: { url, actors: 'rows' } } }, eager, operation),
+  };
+}
 
-async function openApp(options: Pick<ClusterOptions, 'nodes' | 'storage'>): Promise<RunWorkflow> {
+async function openApp(
+  options: ClusterOptions,
+  eager: boolean,
+  operation: JobOperation,
+): Promise<RunWorkflow> {
+  const undo = operation === 'workflow-undos' && { undo: () => undefined };
   const flow = defineWorkflow({
-    steps: { add: (_, sum: number) => sum + 1 },
+    steps: { add: { run: (_, sum: number) => sum + 1, ...undo } },
     async run({ steps }, input: number) {
       let sum = input;
       for (let step = 0; step < stepCount; step++) sum = await steps.add(sum);
@@ -32,7 +47,7 @@ async function openApp(options: Pick<ClusterOptions, 'nodes' | 'storage'>): Prom
     },
   });
   const cluster = await Cluster.start({ ...options, stateMachines: { flow: workflowActorUrl } });
-  const runs = await Workflows.open(cluster, 'flow', flow, unhurried);
+  const runs = await Workflows.open(cluster, 'flow', flow, { ...unhurried, eager });
   return async (id, input) => {
     const run = runs.at(id, unhurried);
     await run.start(input);

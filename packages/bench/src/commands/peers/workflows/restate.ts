@@ -27,6 +27,7 @@ const agent = new Agent({ keepAlive: true });
 
 export const restate: WorkflowSystem = {
   name: 'Restate',
+  operations: ['workflow'],
   acknowledgement: syncedOnce('one Restate server'),
   find: async () =>
     isInstalled(sdk) && program() !== undefined

@@ -4,6 +4,7 @@ import { withProcess } from '../../../platform/called-process.ts';
 import type { JobLoad } from '../jobs/job-system.ts';
 import type { Periods } from '../jobs/measure-jobs.ts';
 import type { JobRun } from '../jobs/result.ts';
+import { withDelayedAnswers } from './delayed-answers.ts';
 import type { AppRequests } from './measure-workflows.ts';
 import type { WorkflowSystem } from './workflow-system.ts';
 
@@ -13,18 +14,20 @@ const graceMs = 120_000;
 export function runWorkflows(
   { name, withServer }: WorkflowSystem,
   directory: string,
-  { clients }: JobLoad,
+  load: JobLoad,
   { warmUpMs, durationMs }: Periods,
 ): Promise<JobRun> {
   const late = (): never => {
     throw new Error('the app has not finished in time');
   };
-  return withServer(directory, (place) =>
+  const measureAt = (place: string): Promise<JobRun> =>
     withProcess<AppRequests, JobRun>(new URL('./app-process.js', import.meta.url), (app) => {
-      const measured = app.ask('measure', name, place, clients, { warmUpMs, durationMs });
+      const measured = app.ask('measure', name, place, load, { warmUpMs, durationMs });
       return inTime(systemClock, warmUpMs + durationMs + graceMs, measured, late).catch((cause: unknown) => {
         throw new CodedError('ERR_TASK_FAILED', messageOf(cause), {}, { cause });
       });
-    }),
+    });
+  return withServer(directory, (place) =>
+    load.operation === 'workflow-distant' ? withDelayedAnswers(place, 1, measureAt) : measureAt(place),
   );
 }
