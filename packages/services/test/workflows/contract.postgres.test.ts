@@ -6,8 +6,11 @@ const server = await RealPostgres.start();
 afterAll(() => server.stop());
 
 describe.each(['log', 'rows'] as const)('two instances with the actors in the %s', (actors) =>
-  testWorkflows(async () => {
-    const storage = { postgres: { ...server.newPrefix(), actors } };
-    return [{ storage }, { storage }];
-  }),
+  testWorkflows(
+    async () => {
+      const storage = { postgres: { ...server.newPrefix(), actors } };
+      return [{ storage }, { storage }];
+    },
+    Number(actors === 'rows'),
+  ),
 );

@@ -9,4 +9,5 @@ import { testWorkflows } from './on-clusters.ts';
 const folder = mkdtempSync(join(tmpdir(), 'quorate-workflows-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe('on three members', () => testWorkflows(async () => ways['on three members']?.(folder) ?? []));
+describe('on three members', () =>
+  testWorkflows(async () => ways['on three members']?.(mkdtempSync(join(folder, 'cluster-'))) ?? [], 1));

@@ -1,11 +1,20 @@
 /** Runs the contract of workflows on real members or instances. */
 import { Cluster, type ClusterOptions } from '@quorate/consensus';
 import { workflowActorUrl } from '@quorate/services';
-import { afterAll, beforeAll, test } from 'vitest';
+import { afterAll, beforeAll, describe, test } from 'vitest';
+import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { contract, patient, Shop } from './contract.ts';
 
-/** The cases mostly wait, so they run side by side. @param deploy gives the options of each member or instance */
-export function testWorkflows(deploy: () => Promise<ClusterOptions[]>): void {
+/** Gives the options of each member or instance of a new cluster. */
+type Deploy = () => Promise<ClusterOptions[]>;
+
+/** @param first the variant that the first turn of CI runs, so that the ways to run can differ in each turn */
+export function testWorkflows(deploy: Deploy, first = 0): void {
+  describe.each(oneInCi([false, true], first))('with eager: %s', (isEager) => testContract(deploy, isEager));
+}
+
+/** The cases mostly wait, so they run side by side. */
+function testContract(deploy: Deploy, isEager: boolean): void {
   const cases = Object.entries(contract);
   const names = ['parcel', ...cases.map((_, at) => `order-${at}`)];
   const stateMachines = {
@@ -25,7 +34,8 @@ export function testWorkflows(deploy: () => Promise<ClusterOptions[]>): void {
 
   for (const [at, [name, play]] of cases.entries())
     test.concurrent(name, async () => {
-      await using shop = new Shop(clusters, `order-${at}`, (await import(workflowActorUrl.href)).default);
+      const { default: actor } = await import(workflowActorUrl.href);
+      await using shop = new Shop(clusters, `order-${at}`, actor, isEager);
       await play(shop);
     });
 }
