@@ -1,9 +1,10 @@
-/** The runs that 0.7.0 has stored in PostgreSQL continue: see `../stored-data/write-runs.mjs`. */
+/** Stored runs continue in PostgreSQL: see `write-runs.mjs` and `write-direct-turns.mjs` in `../stored-data`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { afterAll, test } from 'vitest';
 import { patient, RealPostgres } from '../rows/site.ts';
+import { expectTurnsContinue, storedTurns } from './direct/stored-turns.ts';
 import { expectRunsFinish, stateMachines, stored } from './stored-runs.ts';
 
 const server = await RealPostgres.start();
@@ -19,3 +20,9 @@ test.concurrent.for(['log', 'rows'] as const)(
     await expectRunsFinish(cluster, actors);
   },
 );
+
+test.concurrent('the runs of a backup continue in rows from the middle of their direct turns', async () => {
+  const storage = { postgres: { url: server.url, schema: 'restored', actors: 'rows' } } as const;
+  await Cluster.restore(join(storedTurns, 'backup'), storage);
+  await expectTurnsContinue({ storage });
+});

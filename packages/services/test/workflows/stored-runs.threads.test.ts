@@ -1,10 +1,11 @@
 // @module-tag slow
-/** The runs that 0.7.0 has stored on disk continue: see `../stored-data/write-runs.mjs`. */
+/** The runs that were stored on disk continue: see `write-runs.mjs` and `write-direct-turns.mjs` in `../stored-data`. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/consensus';
 import { test } from 'vitest';
 import { Children } from '../processes/child.ts';
+import { expectTurnsContinue, storedTurns } from './direct/stored-turns.ts';
 import { expectRunsFinish, stateMachines, stored } from './stored-runs.ts';
 
 test.concurrent.for(['directory', 'backup'])(
@@ -17,3 +18,11 @@ test.concurrent.for(['directory', 'backup'])(
     await expectRunsFinish(cluster, 'directory');
   },
 );
+
+test.concurrent('the runs in a directory continue from the middle of their direct turns', async ({
+  onTestFinished,
+}) => {
+  const storage = { directory: new Children(onTestFinished).folder };
+  cpSync(join(storedTurns, 'directory'), storage.directory, { recursive: true });
+  await expectTurnsContinue({ storage });
+});
