@@ -303,11 +303,15 @@ test('a CommonJS app runs state machines, and tasks on its event loop', async ()
 });
 
 test.each([
-  { drainMs: 20_000, finished: 3 },
-  { drainMs: 0, finished: 0 },
+  { drainMs: 20_000, finished: 3, eager: false },
+  { drainMs: 0, finished: 0, eager: false },
+  { drainMs: 20_000, finished: 3, eager: true },
+  { drainMs: 0, finished: 0, eager: true },
 ])(
-  "tasks and steps share the app's helpers, and a drain of $drainMs ms fails none",
-  async ({ drainMs, finished }) => {
+  "tasks and steps share the app's helpers, and a drain of $drainMs ms fails none, with eager: $eager",
+  async ({ drainMs, finished, eager }) => {
+    // With such a lease, the run continues only if it has been released.
+    const workflowOptions = JSON.stringify({ eager, ttlMs: 3_600_000 });
     const app = roomApp();
     const imports = `import { defineTask, defineWorkflow } from 'quorate/services'; import { shared } from '../lib/shared.mjs';`;
     app.write('lib/shared.mjs', 'export const shared = { work: () => process.exit(1) };');
@@ -323,12 +327,12 @@ test.each([
      import flow from './actors/flow.mjs';
      import work from './actors/work.mjs';
      import { shared } from './lib/shared.mjs';
-     const quorate = embed({ actors: { room }, tasks: { work }, workflows: { flow }, jobs: { threads: false, concurrency: 2 }, storage: { directory: 'data' }, nodes: 1 });
+     const quorate = embed({ actors: { room }, tasks: { work }, workflows: { flow }, workflowOptions: ${workflowOptions}, jobs: { threads: false, concurrency: 2 }, storage: { directory: 'data' }, nodes: 1 });
      const ids = ['a', 'b', 'c', 'd', 'e'];
      ${commandLoop}`,
     );
     await app.run('node', quorateCommand, 'build');
-    const begun = await startServer(app, 'main.mjs').run(`
+    const counts = await startServer(app, 'main.mjs').run(`
     let begun = 0, release, allBegun;
     const [closing, busy] = [new Promise((resolve) => (release = resolve)), new Promise((resolve) => (allBegun = resolve))];
     shared.work = async () => {
@@ -343,9 +347,10 @@ test.each([
     for (const id of ids) await jobs.enqueue(id === 'a' ? new URL('file://${app.folder}/actors/work.mjs') : tasks.work, null, { id, retries: 0 });
     await workflows.flow.at('a').start();
     await busy;
+    const running = (await jobs.queues()).reduce((sum, queue) => sum + queue.running, 0);
     await Promise.all([quorate.close({ drainMs: ${drainMs} }), release()]);
-    return begun;`);
-    expect(begun).toBe(3);
+    return { begun, running };`);
+    expect(counts).toEqual({ begun: 3, running: eager ? 2 : 3 });
     const results = await startServer(app, 'main.mjs').run<string[]>(`
     shared.work = () => 'after';
     const { jobs, workflows } = await quorate.open();
