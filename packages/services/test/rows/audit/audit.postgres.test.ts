@@ -13,7 +13,7 @@ const [seconds, seed] = [Number(QUORATE_AUDIT_SECONDS), Number(QUORATE_AUDIT_SEE
 const replacing = (routine: string, text: string, by: string): string =>
   `DO $do$ BEGIN EXECUTE replace(pg_get_functiondef('quorate.${routine}'::regproc), '${text}', '${by}'); END $do$`;
 
-test.concurrent('each acknowledged call, message and job counts once under faults, and in order', {
+test.concurrent('each acknowledged call, message, job and workflow counts once under faults, and in order', {
   timeout: 1_000 * (seconds + 300),
 }, async () => {
   const { violations, counts, version } = await audit({ seed, seconds, faults: allFaults });
@@ -21,6 +21,7 @@ test.concurrent('each acknowledged call, message and job counts once under fault
   expect(violations).toEqual([]);
   expect(counts['add acknowledged']).toBeGreaterThan(30);
   expect(counts['order acknowledged']).toBeGreaterThan(4);
+  expect(counts['direct turn']).toBeGreaterThan(4);
 });
 
 test.concurrent.each([

@@ -1,10 +1,17 @@
-/** Paced calls, reads and sagas at three instances, while a seed chooses what happens to them and to the database. */
+/**
+ * Paced calls, reads, sagas and workflows at three instances, while a seed chooses what happens to them and to the database.
+ * The first instance is behind pgbouncer, and only the last one opens its workflow without `eager`.
+ */
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { type Random, seededRandom } from '@quorate/core';
 import type { Address } from '../../../../consensus/test/platform/stores/postgres/address.ts';
 import { Child } from '../child.ts';
 import { coresUsed } from '../cpu-time.ts';
+import { dumpOf } from '../dumps.ts';
 import {
   breaksIn,
   eventually,
@@ -22,11 +29,12 @@ import {
   type Tally,
   type Trails,
   trailOfFate,
+  trailOfLodging,
   violationsOf,
   wrongTrails,
 } from './verdict.ts';
 
-export const allFaults = ['kill', 'freeze', 'cut', 'lose answers', 'crash', 'promote'] as const;
+export const allFaults = ['kill', 'freeze', 'cut', 'lose answers', 'crash', 'promote', 'restore'] as const;
 type Fault = (typeof allFaults)[number];
 
 export interface AuditPlan {
@@ -46,8 +54,8 @@ const [instances, callers, pauseMsMax, orderPauseMsMax] = [3, 2, 500, 2_000];
 const coresMax = 0.45;
 /** The actors change, so that their lists stay short. */
 const tokensPerGeneration = 400;
-/** A call of a tally sends a message from `account`, a job names its task, and most other commits take messages. */
-const textsOfCommits = ['account', '"state"', 'account', 'account', 'ship'];
+/** A call of a tally sends a message from `account`, a job names its task, a direct turn has a lease, and most other commits take messages. */
+const textsOfCommits = ['account', '"state"', 'account', 'account', 'ship', 'direct'];
 const refusals = ['ERR_NO_QUORUM', 'ERR_OVERLOADED'];
 
 class Audit {
@@ -60,6 +68,10 @@ class Audit {
   version = '';
   readonly #site: Site;
   readonly #address: Address;
+  readonly #pooledAddress: Address;
+  /** It outlasts the primaries. */
+  readonly #folder: string;
+  #pooler: { readonly port: number } | undefined;
   readonly #causes = new Map<string, Cause>();
   readonly #children: Child[] = [];
   readonly #releases: (string | undefined)[] = [];
@@ -67,12 +79,28 @@ class Audit {
   readonly #serving = new Set<Child>();
   #standby: RealPostgres | undefined;
   #tokens = 0;
+  #trips = 0;
   #isResting = false;
 
-  constructor(site: Site, primary: RealPostgres, address: Address) {
+  constructor(
+    site: Site,
+    primary: RealPostgres,
+    [address, pooledAddress]: readonly [Address, Address],
+    folder: string,
+  ) {
     this.#site = site;
     this.primary = primary;
     this.#address = address;
+    this.#pooledAddress = pooledAddress;
+    this.#folder = folder;
+    writeFileSync(join(folder, 'attempts'), '');
+  }
+
+  /** Ends all connections, and leads new ones to the primary. */
+  async reconnect(): Promise<void> {
+    this.#pooler ??= await this.primary.startPooler();
+    this.#address.leadTo(this.primary);
+    this.#pooledAddress.leadTo(this.#pooler);
   }
 
   async addStandby(): Promise<void> {
@@ -80,14 +108,22 @@ class Audit {
     await makeSynchronous(this.primary);
   }
 
-  /** @param release the folder of its build, or undefined for this one */
+  /** The instances of that release run a copy of this app, but their own task, which has to be inside their root. */
+  install(release: string): void {
+    for (const part of ['audit', 'modules'])
+      cpSync(join(import.meta.dirname, '..', part), join(this.#folder, part), { recursive: true });
+    const order = 'audit/order.mjs';
+    rmSync(join(this.#folder, order));
+    symlinkSync(join(release, 'packages/services/test/rows', order), join(this.#folder, order));
+    symlinkSync(join(release, 'node_modules'), join(this.#folder, 'node_modules'));
+  }
+
+  /** @param release the one that was installed, or undefined for this one */
   async launch(at: number, release: string | undefined): Promise<void> {
-    const folder = release
-      ? pathToFileURL(`${release}/packages/services/test/rows/`)
-      : new URL('../', import.meta.url);
-    const child = this.#site.own(
-      new Child(onRows(this.#address), new URL('./audit/app.mjs', folder), {}, folder),
-    );
+    const folder = release ? pathToFileURL(`${this.#folder}/`) : new URL('../', import.meta.url);
+    const postgres = onRows(at === 0 ? this.#pooledAddress : this.#address);
+    const env = { ATTEMPTS: join(this.#folder, 'attempts'), EAGER: `${!release && at < instances - 1}` };
+    const child = this.#site.own(new Child(postgres, new URL('./audit/app.mjs', folder), env, folder));
     await child.ready;
     this.#children[at] = child;
     this.#releases[at] = release;
@@ -121,12 +157,8 @@ class Audit {
         `order ${++number}`,
         fates[number % fates.length] as (typeof fates)[number],
       ];
-      const outcome = await this.#any(random)
-        .ask('place', id, { timeoutMs: 2_000 }, fate)
-        .then(
-          () => 'acknowledged' as const,
-          (error) => (this.#isRefusal(error) ? ('refused' as const) : ('unknown' as const)),
-        );
+      const placing = this.#any(random).ask('place', id, { timeoutMs: 2_000 }, fate);
+      const [outcome] = await Promise.all([this.#outcomeOf(placing), this.#travel(this.#any(random))]);
       this.#causes.set(id, { outcome, trail });
       this.#count(`order ${outcome}`);
     }
@@ -136,6 +168,8 @@ class Audit {
     const at = random.below(instances);
     const child = this.#children[at] as Child;
     this.#count(fault);
+    // Each fault meets a turn of every instance.
+    await Promise.all(this.#children.map((one) => this.#travel(one)));
     if (fault === 'kill') {
       await child[Symbol.asyncDispose]();
       await this.#checkWakes();
@@ -146,10 +180,11 @@ class Audit {
       child.signal('SIGCONT');
     } else if (fault === 'crash') await this.primary.restart();
     else if (fault === 'promote') await this.#promote();
+    else if (fault === 'restore') await this.#restore();
     else
       for (const text of textsOfCommits) {
-        if (fault === 'cut') this.#address.leadTo(this.primary);
-        else this.#address.loseAnswerTo(text);
+        if (fault === 'cut') await this.reconnect();
+        else for (const address of [this.#address, this.#pooledAddress]) address.loseAnswerTo(text);
         await sleep(random.below(600));
       }
     // Every instance has to serve again, and then the load gets some time.
@@ -197,7 +232,37 @@ class Audit {
     this.primary = this.#standby as RealPostgres;
     await this.primary.promote();
     await this.addStandby();
-    this.#address.leadTo(this.primary);
+    this.#pooler = undefined;
+    await this.reconnect();
+  }
+
+  /** The instances are cut off from before the dump, so it loses nothing, and they can confirm that. */
+  async #restore(): Promise<void> {
+    for (const address of [this.#address, this.#pooledAddress]) address.leadTo(undefined);
+    await until(
+      this.primary,
+      "count(*) = 0 FROM pg_stat_activity WHERE usename = 'shop' AND state <> 'idle'",
+    );
+    const restore = await dumpOf(this.primary, 'quorate');
+    await restore('--clean');
+    await this.reconnect();
+  }
+
+  async #travel(child: Child): Promise<void> {
+    const [id, limits] = [`trip ${++this.#trips}`, { timeoutMs: 2_000 }];
+    const lodging = this.#trips % 2 === 0 ? 'hotel' : 'castle';
+    const outcome = await this.#outcomeOf(child.ask('travel', id, limits, lodging));
+    this.#causes.set(id, { outcome, trail: trailOfLodging[lodging] });
+    this.#count(`trip ${outcome}`);
+    if (outcome === 'acknowledged' && (await child.ask('isDirect', id, limits).catch(() => false)))
+      this.#count('direct turn');
+  }
+
+  #outcomeOf(call: Promise<unknown>): Promise<Cause['outcome']> {
+    return call.then(
+      () => 'acknowledged',
+      (error) => (this.#isRefusal(error) ? 'refused' : 'unknown'),
+    );
   }
 
   /** A call with a key is repeated until it succeeds, and sometimes beyond that. */
@@ -276,7 +341,11 @@ export async function audit({
   const random = seededRandom(seed);
   const first = await site.server();
   await first.set('wal_retrieve_retry_interval', '200');
-  const run = new Audit(site, first, await site.address(first));
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-audit-'));
+  site.own({ [Symbol.asyncDispose]: async () => rmSync(folder, { recursive: true }) });
+  const run = new Audit(site, first, [await site.address(first), await site.address(first)], folder);
+  await run.reconnect();
+  if (release !== undefined) run.install(release);
   run.version = await first.sql('SHOW server_version');
   if (faults.includes('promote')) await run.addStandby();
   await times(instances, (at) => run.launch(at, release));

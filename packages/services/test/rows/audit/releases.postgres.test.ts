@@ -10,7 +10,7 @@ import { audit } from './audit.ts';
 const { QUORATE_AUDIT_SECONDS = 0, QUORATE_AUDIT_SEED = 1 } = process.env;
 const [seconds, seed] = [Number(QUORATE_AUDIT_SECONDS), Number(QUORATE_AUDIT_SEED)];
 
-test('each call, message and job counts once while a rolling update replaces the routines', {
+test('each call, message, job and workflow counts once while a rolling update replaces the routines', {
   timeout: 1_000 * (seconds + 900),
 }, async ({ skip }) => {
   const release = await buildRelease(previous);
@@ -47,4 +47,6 @@ test('each call, message and job counts once while a rolling update replaces the
   });
   expect(violations).toEqual([]);
   expect(counts['order acknowledged']).toBeGreaterThan(1);
+  expect(counts['trip acknowledged']).toBeGreaterThan(3);
+  expect(counts['direct turn'], 'beside an instance that lacks the timers of a lease').toBeUndefined();
 });

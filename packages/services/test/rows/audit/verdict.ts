@@ -45,7 +45,10 @@ export function violationsOf(history: readonly Operation[], { tokens, waiting, p
   return violations;
 }
 
-/** For each tally, the tokens in the journal. For each order, its steps, its lines in the journals, and its parcels. */
+/**
+ * For each tally, the tokens in the journal. For each order, its steps, its lines in the journals, and its parcels. For each
+ * trip, its steps and undos, its status, and its line in the journal.
+ */
 export type Trails = ReadonlyMap<string, readonly (string | number)[]>;
 
 export const trailOfFate = {
@@ -53,6 +56,11 @@ export const trailOfFate = {
   declined: ['placed', 'reserved', 'declined', 'reserve', 'release'],
   undeliverable: ['placed', 'reserved', 'charged', 'undeliverable', 'reserve', 'release', 'charge', 'refund'],
   shipped: ['placed', 'reserved', 'charged', 'shipped', 'reserve', 'charge', 'parcel'],
+} as const;
+
+export const trailOfLodging = {
+  hotel: ['book flight', 'book hotel', 'completed', 'pay'],
+  castle: ['book flight', 'book castle', 'unbook castle', 'unbook flight', 'failed'],
 } as const;
 
 /** What the calls of an actor have to leave behind: all of the trail, none of it, or with an unknown outcome either. */

@@ -110,6 +110,7 @@ export class RealPostgres implements AsyncDisposable {
         'pool_mode = transaction',
         'default_pool_size = 2',
         'server_round_robin = 1',
+        'server_login_retry = 1',
         'server_reset_query_always = 1',
       ],
     ];
