@@ -1,14 +1,6 @@
 /** Calls and reads, which are repeated until the server answers. */
-import {
-  backoffMs,
-  type ConnectOptions,
-  type Exchange,
-  exchange,
-  isTransient,
-  type RequestError,
-  requestErrorOf,
-  unlessAborted,
-} from './exchange.ts';
+import { type ConnectOptions, type Exchange, exchange, unlessAborted } from './exchange.ts';
+import { backoffMs, isTransient, type RequestError, requestErrorOf } from './request-error.ts';
 
 /** The options of `at` and `get`. */
 export interface RequestOptions {

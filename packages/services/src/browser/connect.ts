@@ -15,7 +15,7 @@ type Json<Value> = Value extends Date | bigint | Uint8Array
         : Value;
 
 /** A whole result or view, which is `null` in place of `undefined`. */
-type Answer<Value> = Value extends void ? null : Json<Value>;
+type Received<Value> = Value extends void ? null : Json<Value>;
 
 /** One listed kind of actor, or one workflow. An id that has a slash, or is empty, `.` or `..`, gives a `TypeError`. */
 export interface Remote<View, Methods> {
@@ -25,13 +25,13 @@ export interface Remote<View, Methods> {
     options?: RequestOptions,
   ): {
     readonly [Name in keyof Methods]: Methods[Name] extends (...input: infer Input) => infer Result
-      ? (...input: Input) => Promise<Answer<Result>>
+      ? (...input: Input) => Promise<Received<Result>>
       : never;
   };
   /** Reads the caller's view, which is `null` if there is nothing to see. */
-  get(id: string, options?: Omit<RequestOptions, 'idempotencyKey'>): Promise<Answer<View> | null>;
+  get(id: string, options?: Omit<RequestOptions, 'idempotencyKey'>): Promise<Received<View> | null>;
   /** The caller's live view. All stores of a client share one connection. */
-  watch(id: string): Store<Answer<View>>;
+  watch(id: string): Store<Received<View>>;
 }
 
 /** What {@link connect} returns: a {@link Remote} for each kind that the handler lists. */

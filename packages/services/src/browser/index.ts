@@ -6,5 +6,6 @@
 
 export type { RequestOptions } from './calls.ts';
 export { type Client, connect, type Remote } from './connect.ts';
-export { type ConnectOptions, RequestError } from './exchange.ts';
+export type { ConnectOptions } from './exchange.ts';
+export { RequestError } from './request-error.ts';
 export type { Snapshot, Store } from './stores.ts';

@@ -1,13 +1,6 @@
 /** The stores of a page, and the one stream that feeds them. To watch other things, the page asks for a new stream. */
-import {
-  backoffMs,
-  type ConnectOptions,
-  exchange,
-  isTransient,
-  RequestError,
-  requestErrorOf,
-  unlessAborted,
-} from './exchange.ts';
+import { type ConnectOptions, exchange, unlessAborted } from './exchange.ts';
+import { backoffMs, isTransient, RequestError, requestErrorOf } from './request-error.ts';
 
 /** The state of a {@link Store}. It is the same object until something changes. */
 export interface Snapshot<View> {

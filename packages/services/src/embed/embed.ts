@@ -6,6 +6,7 @@ import { drainMsOf } from '../jobs/jobs.ts';
 import { isTaskThread } from '../jobs/module-path.ts';
 import type { TaskDefinition } from '../jobs/task.ts';
 import type { WorkflowDefinition } from '../workflows/definition.ts';
+import { definitionsOfEmbedded } from './definitions-of-embedded.ts';
 import { type Embedded, type EmbeddedApp, type EmbedOptions, settingsOf } from './embed-options.ts';
 import { EmbeddedCluster } from './embedded-cluster.ts';
 import { storageKeyOf } from './storage.ts';
@@ -59,7 +60,7 @@ export function embed<
     return known;
   }
 
-  return {
+  const embedded: Embedded<Actors, Tasks, Flows> = {
     async open() {
       requireAppThread();
       const own = cluster();
@@ -79,6 +80,8 @@ export function embed<
       await known.close(drainMs);
     },
   };
+  definitionsOfEmbedded.set(embedded, settings);
+  return embedded;
 }
 
 /** In memory, a second cluster would acknowledge writes that the app never sees. @throws CodedError ERR_NOT_ALLOWED */

@@ -1,12 +1,13 @@
 /** `expose` and its options. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { timeoutMsOf } from '@quorate/consensus/internal';
+import { definitionsOfEmbedded } from '../embed/definitions-of-embedded.ts';
 import { checkFunction, checkWhole, invalid } from '../format/limits.ts';
 import { streamMsMin } from './input.ts';
-import { kindsOf, type Listings } from './kinds.ts';
+import { kindsOf } from './kinds.ts';
 import { listen } from './listener.ts';
-import type { ActorListings, Caller, Checked, Opened, ReadsOf, Shape, WorkflowListings } from './listing.ts';
-import { Routes } from './routes.ts';
+import type { ActorsOption, ApiTypes, Caller, Opened, WorkflowsOption } from './listing.ts';
+import { routesOf } from './routes.ts';
 
 /** The options of {@link expose}. */
 export interface ExposeOptions<Who = Caller, Actors = unknown, Flows = unknown> {
@@ -21,7 +22,7 @@ export interface ExposeOptions<Who = Caller, Actors = unknown, Flows = unknown> 
   readonly actors?: Actors;
   /** For each workflow: `allow`, and any of `start`, `notices`, `rounds`, `cancel` and `view`. */
   readonly workflows?: Flows;
-  /** The limit for the body of a call. Default: 64 KiB. At most 512 KiB. */
+  /** The limit for the body of a call. Default: 64 KiB. At most 384 KiB. */
   readonly bodyBytesMax?: number | undefined;
   /** How long a stream lasts at most, and with it a right that the app has revoked. Default: a minute. */
   readonly streamMs?: number | undefined;
@@ -48,57 +49,34 @@ const optionNames = 'path identify actors workflows bodyBytesMax streamMs watche
  *
  * @param app The result of `embed`, or an object with opened `actors` and `workflows`.
  * @throws `ERR_OPTION_INVALID`, also if something is listed that the app lacks.
- * @example
- * ```ts
- * export const api = expose(quorate, {
- *   path: '/api',
- *   identify: (request) => userOf(request.headers),
- *   actors: {
- *     cart: { allow: ({ caller, id }) => id === caller.id, methods: { add: z.string() }, view: ({ state }) => state },
- *   },
- * });
- * createServer(api.listener).listen(8080);
- * ```
  */
 export function expose<
   App extends Opened,
   Who extends Caller = never,
-  Reads = unknown,
+  Parts = unknown,
   Actors = unknown,
   Flows = unknown,
 >(
   app: { open(): Promise<App> } | App,
-  options: ExposeOptions<
-    Who,
-    Checked<Actors, ActorListings<App['actors'], Who, Reads>> & ReadsOf<Reads>,
-    Checked<Flows, WorkflowListings<App['workflows'], Who>>
-  >,
-): Api<Shape<App, Actors, Flows>> {
+  options: ExposeOptions<Who, ActorsOption<App, Who, Parts, Actors>, WorkflowsOption<App, Who, Flows>>,
+): Api<ApiTypes<App, Actors, Flows>> {
   if (typeof app !== 'object' || app === null || 'then' in app)
     throw invalid('app', app, 'the result of embed, or an object with opened actors and workflows');
   timeoutMsOf(options as object, optionNames);
   const { path, identify, actors = {}, workflows = {}, onError = console.error } = options;
   const { bodyBytesMax = 65_536, streamMs = 60_000, watchesMax = 20_000 } = options;
-  if (typeof path !== 'string' || !/^\/[^?#]*$/.test(path))
-    throw invalid('path', path, 'a path such as /api');
+  if (!/^\/[^?#]*$/.test(path)) throw invalid('path', path, 'a path such as /api');
   checkFunction('identify', identify);
   checkFunction('onError', onError);
-  checkWhole('bodyBytesMax', bodyBytesMax, 1, 524_288);
+  // A fraction of four characters is stored in nine bytes, so a larger body might not fit into a call.
+  checkWhole('bodyBytesMax', bodyBytesMax, 1, 384 * 1_024);
   checkWhole('streamMs', streamMs, streamMsMin, 86_400_000);
   checkWhole('watchesMax', watchesMax, 1);
-  const kinds = kindsOf(actors as Listings, workflows as Listings);
+  const kinds = kindsOf(actors, workflows);
+  // This finds what is listed but does not exist, without starting an embedded cluster.
+  const known = 'open' in app ? definitionsOfEmbedded.get(app) : app;
+  if (known !== undefined) for (const kind of kinds.values()) kind.in(known);
   const open = () => ('open' in app ? app.open() : app);
-  // The path is encoded as that of a request is.
-  const prefix = new URL(`http://localhost${path}`).pathname.replace(/\/?$/, '/');
-  const { fetch } = new Routes({
-    prefix,
-    kinds,
-    bodyBytesMax,
-    streamMs,
-    watchesMax,
-    open,
-    identify,
-    onError,
-  });
+  const fetch = routesOf(kinds, { path, bodyBytesMax, streamMs, watchesMax, open, identify, onError });
   return { fetch, listener: (incoming, outgoing) => listen(fetch, incoming, outgoing) };
 }

@@ -1,9 +1,8 @@
 /** Reads what a request says. Whatever Quorate could not store is refused here, so its own errors never mean bad input. */
 import { hash } from 'node:crypto';
-import { encodableText } from '@quorate/core';
 import { invalidInputOf } from '../actors/thread/invalid-input.ts';
 import { fitsIn, nameBytesMax } from '../format/limits.ts';
-import type { Caller, Schema } from './listing.ts';
+import type { Caller, StandardSchema } from './listing.ts';
 import { malformed, Problem } from './problems.ts';
 
 const depthMax = 32;
@@ -15,7 +14,7 @@ export const streamMsMin = 1_000;
 
 /** Whether a name is storable, and stays one segment of a path when a proxy decodes and normalizes that. */
 export function isSegment(name: string): boolean {
-  return !/^\.{0,2}$|^\uFEFF|[\0/]/.test(name) && fitsIn(name, nameBytesMax) && encodableText(name) === name;
+  return !/^\.{0,2}$|^\uFEFF|[\0/\p{Surrogate}]/u.test(name) && fitsIn(name, nameBytesMax);
 }
 
 /** @returns an empty text, which names nothing, if the encoding is broken */
@@ -36,9 +35,7 @@ export function requireJson({ headers }: Request): void {
 /** An empty body gives `undefined`. */
 export async function readJson(request: Request, bytesMax: number): Promise<unknown> {
   if (request.bodyUsed)
-    throw new Error(
-      'the body of the request has been read: mount the handler before any parser, and do not read it in identify',
-    );
+    throw new Error('a parser or identify has read the body: mount the handler before any parser of bodies');
   const tooLarge = () => malformed(`The body has more than ${bytesMax} bytes.`, 413);
   if (Number(request.headers.get('content-length')) > bytesMax) throw tooLarge();
   const decoder = new TextDecoder('utf-8', { fatal: true });
@@ -59,20 +56,17 @@ export async function readJson(request: Request, bytesMax: number): Promise<unkn
 }
 
 function checkValue(value: unknown, depth: number): void {
-  if (typeof value === 'string' && encodableText(value) !== value)
-    throw malformed('A text has half of a surrogate pair, or begins with a byte order mark.');
+  if (typeof value === 'string' && /\p{Surrogate}/u.test(value))
+    throw malformed('A text has half of a surrogate pair.');
   if (typeof value === 'number' && !Number.isFinite(value)) throw malformed('A number is too large.');
   if (typeof value !== 'object' || value === null) return;
   if (depth === depthMax) throw malformed(`The body is nested more than ${depthMax} levels deep.`);
-  for (const name of Array.isArray(value) ? [] : Object.keys(value)) {
-    if (name === '__proto__') throw malformed('A field is named __proto__.');
-    checkValue(name, depth);
-  }
-  for (const field of Object.values(value)) checkValue(field, depth + 1);
+  if (Object.hasOwn(value, '__proto__')) throw malformed('A field is named __proto__.');
+  for (const part of Array.isArray(value) ? value : Object.entries(value).flat()) checkValue(part, depth + 1);
 }
 
 /** @returns the output of the schema as the only argument, or no argument for `true` */
-export async function validate(schema: Schema | true, input: unknown): Promise<unknown[]> {
+export async function validate(schema: StandardSchema | true, input: unknown): Promise<unknown[]> {
   if (schema === true) return [];
   const outcome = await schema['~standard'].validate(input);
   if (!outcome.issues) return [outcome.value];

@@ -1,5 +1,5 @@
 /** What an app lists for its clients, and the types that the client derives from that list. */
-import type { Rejected } from '@quorate/core';
+import type { RejectionType } from '@quorate/core';
 import type { Slice, SliceOptions } from '../actors/caller/slices.ts';
 import type { EntryOf } from '../actors/collection.ts';
 import type { DurableActors } from '../actors/durable-actors.ts';
@@ -7,7 +7,7 @@ import type { WorkflowInfo } from '../workflows/run-api.ts';
 import type { Workflows } from '../workflows/workflows.ts';
 
 /** The part of Standard Schema that is used here. Zod, Valibot and ArkType implement it. */
-export interface Schema<Input = unknown, Output = unknown> {
+export interface StandardSchema<Input = unknown, Output = unknown> {
   readonly '~standard': {
     readonly types?: { readonly input: Input; readonly output: Output } | undefined;
     readonly validate: (value: unknown) => Awaitable<Validated<Output>>;
@@ -15,9 +15,7 @@ export interface Schema<Input = unknown, Output = unknown> {
 }
 
 type Awaitable<Value> = Value | Promise<Value>;
-type Validated<Output> =
-  | { readonly value: Output; readonly issues?: undefined }
-  | { readonly issues: readonly object[] };
+type Validated<Output> = { value: Output; issues?: undefined } | { issues: readonly object[] };
 
 /** What `identify` returns. Its other fields are for `allow`, `view` and {@link withArgs}. */
 export interface Caller {
@@ -37,22 +35,17 @@ export interface Access<Who = Caller, Method = string> {
 }
 
 export interface WithArgs<Who, Input, Args> {
-  readonly schema: Schema<Input> | true;
+  readonly schema: StandardSchema<Input> | true;
   readonly args: (input: never, access: Access<Who>) => Awaitable<Args>;
 }
 
 /**
- * Lists a method whose arguments the server makes from the validated input and the caller.
- *
+ * Lists a method whose arguments the server makes: `withArgs(z.string(), (text, { caller }) => [caller.id, text])`.
  * @param schema `true` if the method takes no input.
  * @param args It runs after `allow` and the schema. For a repeated key, it has to return the same arguments.
- * @example
- * ```ts
- * const post = withArgs(z.string(), (text, { caller }) => [caller.id, text]);
- * ```
  */
 export function withArgs<Who extends Caller, Args extends unknown[] | [], Input = void, Output = undefined>(
-  schema: Schema<Input, Output> | true,
+  schema: StandardSchema<Input, Output> | true,
   args: (input: Output, access: Access<Who>) => Awaitable<Args>,
 ): WithArgs<Who, NoInfer<Input>, Args> {
   return { schema, args };
@@ -61,13 +54,10 @@ export function withArgs<Who extends Caller, Args extends unknown[] | [], Input 
 /** The ways to list a method with these parameters. */
 type Listed<Who, Args extends unknown[]> =
   | ([] extends Args ? true : [undefined] extends Args ? true : never)
-  | (Args extends [] ? never : [Args[0]] extends Args ? Schema<unknown, Args[0]> : never)
+  | (Args extends [] ? never : [Args[0]] extends Args ? StandardSchema<unknown, Args[0]> : never)
   | WithArgs<Who, unknown, Args>;
 
-/** A class of `defineRejection`. */
-export interface Rejection {
-  from(error: unknown): Rejected<object> | undefined;
-}
+export type Rejection = Pick<RejectionType<object>, 'from'>;
 
 /** The result of `embed().open()` fits, and so does an object that the app has filled itself. */
 export interface Opened {
@@ -75,7 +65,7 @@ export interface Opened {
   readonly workflows?: object;
 }
 
-export type RunWithInput<Input, Result> = WorkflowInfo<Result> & { readonly input: Input };
+export type RunWithInput<Input = unknown, Result = unknown> = WorkflowInfo<Result> & { input: Input };
 
 type At<Type, Name> = Name extends keyof Type ? Type[Name] : unknown;
 type PartsOf<Service> =
@@ -87,10 +77,10 @@ type RunOf<Service> =
 type MethodsOf<Service> = PartsOf<Service>['methods'];
 type CollectionsOf<Service> = PartsOf<Service>['collections'];
 type ParametersOf<Method> = Method extends (actor: never, ...args: infer Args) => unknown ? Args : never;
-type ResultOf<Method> = Method extends (...args: never) => infer Result ? Result : never;
+type ReturnOf<Method> = Method extends (...args: never) => infer Result ? Result : never;
 
-/** `Read` is the listing's own `read`, which decides the collections that `view` gets. */
-interface ActorListing<Service, Who, Read> {
+/** `OwnRead` is the listing's own `read`, which decides the collections that `view` gets. */
+interface ActorListing<Service, Who, OwnRead> {
   /** Only `true` permits the request. */
   readonly allow: (access: Access<Who, keyof MethodsOf<Service>>) => Awaitable<boolean>;
   readonly methods?: {
@@ -103,80 +93,75 @@ interface ActorListing<Service, Who, Read> {
     readonly [Name in keyof CollectionsOf<Service>]?: SliceOptions<EntryOf<CollectionsOf<Service>[Name]>[0]>;
   };
   /** What this caller sees. `null` looks like an actor that does not exist. The first argument is frozen. */
-  readonly view?: (actor: SeenOf<Service, keyof Read>, caller: Who) => unknown;
+  readonly view?: (actor: ActorParts<Service, keyof OwnRead>, caller: Who) => unknown;
 }
 
 /** An interface could not be named in the declaration of an exported handler. */
-type SeenOf<Service, Names> = {
+type ActorParts<Service, Names> = {
   readonly state: PartsOf<Service>['state'];
   readonly collections: {
     [Name in keyof CollectionsOf<Service> & Names]: Slice<EntryOf<CollectionsOf<Service>[Name]>>;
   };
 };
 
-interface WorkflowListing<Run, Who> {
+interface WorkflowListing<Seen, Who> {
   /** Only `true` permits the request. `run` is `undefined` before the start. */
-  readonly allow: (access: Access<Who> & { readonly run: Run | undefined }) => Awaitable<boolean>;
-  readonly start?: Listed<Who, [At<Run, 'input'>]>;
+  readonly allow: (access: Access<Who> & { readonly run: Seen | undefined }) => Awaitable<boolean>;
+  readonly start?: Listed<Who, [At<Seen, 'input'>]>;
   /** Each becomes a method that calls `notify`. */
   readonly notices?: Readonly<Record<string, Listed<Who, [unknown]>>>;
   /** Each becomes a method that calls `append`, and returns the round. */
   readonly rounds?: Readonly<Record<string, Listed<Who, [unknown]>>>;
   readonly cancel?: true;
   /** What this caller sees. `null` looks like a run that does not exist. The first argument is frozen. */
-  readonly view?: (run: Run, caller: Who) => unknown;
+  readonly view?: (run: Seen, caller: Who) => unknown;
 }
 
-export type ActorListings<Services, Who, Reads> = {
-  readonly [Kind in keyof Services]?: ActorListing<Services[Kind], Who, At<Reads, Kind>>;
-};
+/** The second part lets the compiler infer each `read`, as `Parts`, before it types the parameters of `view`. */
+export type ActorsOption<App extends Opened, Who, Parts, Given> = Checked<
+  Given,
+  { [Kind in keyof App['actors']]?: ActorListing<App['actors'][Kind], Who, At<Parts, Kind>> }
+> & { [Kind in keyof Parts]: { readonly read?: Parts[Kind] } };
 
-/** It lets the compiler infer each `read` before it types the parameters of `view`. */
-export type ReadsOf<Reads> = { readonly [Kind in keyof Reads]: { readonly read?: Reads[Kind] } };
-
-export type WorkflowListings<Services, Who> = {
-  readonly [Kind in keyof Services]?: WorkflowListing<RunOf<Services[Kind]>, Who>;
-};
+export type WorkflowsOption<App extends Opened, Who, Given> = Checked<
+  Given,
+  { [Kind in keyof App['workflows']]?: WorkflowListing<RunOf<App['workflows'][Kind]>, Who> }
+>;
 
 /** An inferred type gets no check for unknown fields, so this refuses them, down to the names of methods. */
-export type Checked<Given, Known> = Given & Known & NoInfer<OnlyKnown<Given, Known, 'kinds'>>;
+type Checked<Given, Known> = Given & Known & NoInfer<OnlyKnown<Given, Known, 'kinds'>>;
 type OnlyKnown<Given, Known, Level> = {
   [Name in keyof Given]: Name extends keyof Known
     ? [Level, Name] extends ['kinds', unknown] | ['fields', 'methods' | 'read']
       ? OnlyKnown<Given[Name], NonNullable<Known[Name]>, Level extends 'kinds' ? 'fields' : 'names'>
       : Name extends 'view'
-        ? Synchronous<ResultOf<Given[Name]>>
+        ? Synchronous<ReturnOf<Given[Name]>>
         : unknown
     : never;
 };
 type Synchronous<View> = [View] extends [Awaited<View>] ? unknown : 'a view cannot be async';
 
-type ViewOf<Listing> = ResultOf<At<Listing, 'view'>>;
-type InputOf<How> = How extends Schema<infer Input> | WithArgs<never, infer Input, unknown>
+type ClientInput<How> = How extends StandardSchema<infer Input> | WithArgs<never, infer Input, unknown>
   ? [input: Input]
   : [];
-type Calls<Listed, Result> = { [Name in keyof Listed]: (...input: InputOf<Listed[Name]>) => Result };
+type RunCalls<Listed, Result> = { [Name in keyof Listed]: (...input: ClientInput<Listed[Name]>) => Result };
 
-/**
- * For each kind, its view and its methods as the client calls them. The final condition drops this alias, so that the
- * compiler can write the declaration of an exported handler without the private types of this file.
- */
-export type Shape<App extends Opened, Actors, Flows> = {
-  [Kind in keyof Actors | keyof Flows]: Kind extends keyof Actors
-    ? {
-        view: ViewOf<Actors[Kind]>;
-        methods: {
-          [Name in keyof At<Actors[Kind], 'methods'>]: (
-            ...input: InputOf<At<Actors[Kind], 'methods'>[Name]>
-          ) => ResultOf<At<MethodsOf<At<App['actors'], Kind>>, Name>>;
-        };
-      }
-    : {
-        view: ViewOf<At<Flows, Kind>>;
-        methods: Calls<Pick<At<Flows, Kind>, keyof At<Flows, Kind> & ('start' | 'cancel')>, null> &
-          Calls<At<At<Flows, Kind>, 'notices'>, null> &
-          Calls<At<At<Flows, Kind>, 'rounds'>, number>;
-      };
-} extends infer Plain
-  ? Plain
-  : never;
+type ActorCalls<Listed, Methods> = {
+  [Name in keyof Listed]: (...input: ClientInput<Listed[Name]>) => ReturnOf<At<Methods, Name>>;
+};
+type WorkflowCalls<Listing> = RunCalls<Pick<Listing, keyof Listing & ('start' | 'cancel')>, null> &
+  RunCalls<At<Listing, 'notices'>, null> &
+  RunCalls<At<Listing, 'rounds'>, number>;
+
+/** It drops the aliases, so that the declaration of an exported handler needs no private type of this file. */
+type Plain<Type> = { [Name in keyof Type]: Type[Name] } extends infer Fields ? Fields : never;
+
+/** For each kind, its view and its methods as the client calls them. */
+export type ApiTypes<App extends Opened, Actors, Flows> = Plain<{
+  [Kind in keyof Actors | keyof Flows]: {
+    view: ReturnOf<At<At<Actors & Flows, Kind>, 'view'>>;
+    methods: Kind extends keyof Actors
+      ? Plain<ActorCalls<At<Actors[Kind], 'methods'>, MethodsOf<At<App['actors'], Kind>>>>
+      : Plain<WorkflowCalls<At<Flows, Kind>>>;
+  };
+}>;

@@ -1,4 +1,4 @@
-/** Results, views and problems as JSON. */
+/** The way out: what a view gets, and results, views and problems as JSON. */
 import { Problem } from './problems.ts';
 
 /** Plain JSON would turn a `Map` or a `Set` into `{}`, and throw for a `bigint`. */
@@ -23,4 +23,18 @@ export function answer(value: unknown, more: Record<string, string> = {}): Respo
     ...more,
   };
   return new Response(toJson(value), { status, headers });
+}
+
+function refuseChange(): never {
+  throw new TypeError('a view must not change its argument');
+}
+
+/** All watchers of an actor share what was read, so a view that sorts it in place has to fail. */
+export function freeze<Value>(value: Value): Value {
+  if (Object.isFrozen(value) || ArrayBuffer.isView(value)) return value;
+  const isCollection = value instanceof Map || value instanceof Set;
+  for (const field of isCollection ? value : Object.values(Object(value))) freeze(field);
+  for (const name of isCollection ? ['set', 'add', 'delete', 'clear'] : [])
+    Object.defineProperty(value, name, { value: refuseChange });
+  return Object.freeze(value);
 }

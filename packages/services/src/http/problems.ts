@@ -35,16 +35,18 @@ const transientCodes = [
 
 const isLate = (error: unknown) => hasCode(error, 'ERR_OUTCOME_UNKNOWN') || hasCode(error, 'ERR_ASK_TIMEOUT');
 
-/**
- * Explains an error of any step, including the app's own functions, which may use the cluster too.
- * @returns undefined for an error that the app has to hear of
- */
-export function problemOf(error: unknown): Problem | undefined {
-  if (error instanceof Problem) return error;
-  if (isLate(error) || hasCode(error, 'ERR_SESSION_EXPIRED')) return unavailable();
-  const cause: unknown = hasCode(error, 'ERR_COMMAND_FAILED') ? Object(error).details : error;
-  const code = transientCodes.find((code) => hasCode(cause, code));
-  return code && unavailable(code);
+export type Explain = (error: unknown) => Problem;
+
+/** Explains the error of any step, including the app's own functions, which may use the cluster too. */
+export function explainerOf(report: (error: unknown) => void): Explain {
+  return (error) => {
+    if (error instanceof Problem) return error;
+    if (isLate(error) || hasCode(error, 'ERR_SESSION_EXPIRED')) return unavailable();
+    const cause: unknown = hasCode(error, 'ERR_COMMAND_FAILED') ? Object(error).details : error;
+    const code = transientCodes.find((code) => hasCode(cause, code));
+    if (code === undefined) report(error);
+    return code ? unavailable(code) : new Problem(500, 'ERR_COMMAND_FAILED', 'The server has failed.');
+  };
 }
 
 export function problemOfRejection(error: unknown, rejections: readonly Rejection[]): Problem | undefined {
@@ -52,14 +54,12 @@ export function problemOfRejection(error: unknown, rejections: readonly Rejectio
   return found && new Problem(422, found.code, found.message, found.details);
 }
 
-/** Explains the errors that say something about the request only if the requested call itself has thrown them. */
-export function problemOfCall(error: unknown): Problem | undefined {
-  if (isLate(error)) {
-    const detail = 'The call may have taken effect. Repeat it with the same Idempotency-Key.';
-    return new Problem(504, 'ERR_OUTCOME_UNKNOWN', detail);
-  }
+/** Some errors say something about the request only if the requested call has thrown them. The others pass unchanged. */
+export function problemOfCall(error: unknown): unknown {
+  if (isLate(error))
+    return new Problem(504, 'ERR_OUTCOME_UNKNOWN', 'It may have taken effect. Repeat it with the same key.');
   if (hasCode(error, 'ERR_NOT_FOUND')) return notFound();
-  if (!hasCode(error, 'ERR_CONFLICT')) return undefined;
+  if (!hasCode(error, 'ERR_CONFLICT')) return error;
   // The only conflict of an actor's method is that of its key. Those that `Workflows` reports name no method.
   return Object(error).details?.method === undefined
     ? new Problem(409, 'ERR_CONFLICT', 'The run has ended, or has another input or notice.')

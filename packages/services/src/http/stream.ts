@@ -6,137 +6,123 @@ import { hash } from 'node:crypto';
 import { systemClock, type Timer } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import { toJson } from './output.ts';
-import { Problem, unavailable } from './problems.ts';
-import type { Explain } from './source.ts';
+import { type Explain, Problem, unavailable } from './problems.ts';
 
-/** A function that computes the caller's view, or the problem that ends the topic. */
-export type Update = (() => unknown) | Problem;
-/** It never calls `deliver` before it has returned, or after the topic was left. @returns a function that leaves it */
-export type Subscribe = (topic: string, deliver: (update: Update) => void) => () => void;
+/** Follows a topic until `left` aborts. `show` gets a function, so that a view which is skipped is never computed. */
+export type Subscribe = (
+  topic: string,
+  show: (view: () => unknown) => void,
+  fail: (error: unknown) => void,
+  left: AbortSignal,
+) => Promise<void>;
 
 const heartbeatMs = 10_000;
 const afterOutageMs = 2_000;
-const comment = ':\n\n';
+const headers = {
+  'content-type': 'text/event-stream',
+  'cache-control': 'no-store, no-transform',
+  'x-accel-buffering': 'no',
+};
 const eventOf = (name: string, data: object): string => `event: ${name}\ndata: ${toJson(data)}\n\n`;
+const refusalOf = (topic: string, problem: Problem): string => eventOf('problem', { topic, problem });
 
-export class ViewStream {
-  readonly #explain: Explain;
-  readonly #following = new Map<string, () => void>();
-  /** Only the latest update of each topic waits, so a slow reader skips views. */
-  readonly #due = new Map<string, Update>();
+export function streamOf(
+  topics: Iterable<string>,
+  subscribe: Subscribe,
+  lifeMs: number,
+  left: AbortSignal,
+  explain: Explain,
+): Response {
+  const following = new Map<string, AbortController>();
+  /** Only the latest view or problem of each topic waits, so a slow reader skips views. */
+  const due = new Map<string, (() => unknown) | Problem>();
   /** The digest of each topic's last event. */
-  readonly #sent = new Map<string, string>();
-  readonly #expiry: Timer;
-  #heartbeat: Timer | undefined;
-  #outage: Timer | undefined;
-  /** It is undefined after the end. */
-  #output: ReadableStreamDefaultController<Uint8Array> | undefined;
-  #isWanted = false;
-  readonly response: Response;
+  const sent = new Map<string, string>();
+  let output: ReadableStreamDefaultController<Uint8Array> | undefined;
+  let isWanted = false;
+  let outage: Timer | undefined;
+  // The times differ, so that the clients which a deploy has disconnected together do not stay in step.
+  const expiry = systemClock.after(lifeMs * (1 - Math.random() / 4), renew);
+  let heartbeat = systemClock.after(heartbeatMs, function beat() {
+    if (isWanted) write(':\n\n');
+    heartbeat = systemClock.after(heartbeatMs, beat);
+  });
 
-  constructor(
-    topics: Set<string>,
-    subscribe: Subscribe,
-    lifeMs: number,
-    left: AbortSignal,
-    explain: Explain,
-  ) {
-    this.#explain = explain;
-    const body = new ReadableStream<Uint8Array>(
-      {
-        start: (output) => {
-          this.#output = output;
-        },
-        pull: () => {
-          this.#isWanted = true;
-          this.#flush();
-        },
-        cancel: () => this.#release(),
-      },
-      { highWaterMark: 0 },
-    );
-    const headers = {
-      'content-type': 'text/event-stream',
-      'cache-control': 'no-store, no-transform',
-      'x-accel-buffering': 'no',
-    };
-    this.response = new Response(body, { headers });
+  function write(text: string): void {
+    isWanted = false;
+    output?.enqueue(Buffer.from(text));
+  }
+
+  function begin(controller: ReadableStreamDefaultController<Uint8Array>): void {
+    output = controller;
     // Some servers send the headers only with the first bytes.
-    this.#write(comment);
+    write(':\n\n');
     for (const topic of topics) {
-      const leave = subscribe(topic, (update) => {
-        this.#due.set(topic, update);
-        this.#flush();
-      });
-      this.#following.set(topic, leave);
+      const leaving = new AbortController();
+      following.set(topic, leaving);
+      const fail = (error: unknown): void => update(topic, () => refuse(topic, error));
+      const show = (view: () => unknown): void => update(topic, () => due.set(topic, view));
+      subscribe(topic, show, fail, leaving.signal).catch(fail);
     }
-    // The times differ, so that the clients which a deploy has disconnected together do not stay in step.
-    this.#expiry = systemClock.after(lifeMs * (1 - Math.random() / 4), () => this.#renew());
-    this.#beatLater();
-    whenAborted(left, () => this.#end());
+    whenAborted(left, end);
   }
 
-  #beatLater(): void {
-    this.#heartbeat = systemClock.after(heartbeatMs, () => {
-      if (this.#isWanted) this.#write(comment);
-      this.#beatLater();
-    });
+  function update(topic: string, change: () => void): void {
+    if (following.has(topic)) change();
+    flush();
   }
 
-  #write(text: string): void {
-    this.#isWanted = false;
-    this.#output?.enqueue(Buffer.from(text));
+  function refuse(topic: string, error: unknown): void {
+    following.get(topic)?.abort();
+    following.delete(topic);
+    const problem = explain(error);
+    if (problem.status === 503) outage ??= systemClock.after(afterOutageMs, renew);
+    due.set(topic, problem);
   }
 
-  #flush(): void {
-    for (const [topic, update] of this.#due) {
-      if (!this.#isWanted) return;
-      this.#due.delete(topic);
-      if (update instanceof Problem) this.#refuse(topic, update);
-      else this.#show(topic, update);
+  function flush(): void {
+    for (const [topic, next] of due) {
+      if (!isWanted) return;
+      due.delete(topic);
+      try {
+        const event =
+          next instanceof Problem ? refusalOf(topic, next) : eventOf('view', { topic, view: next() });
+        // A change that this caller cannot see sends nothing.
+        const digest = hash('sha256', event, 'base64');
+        if (digest !== sent.get(topic)) write(event);
+        sent.set(topic, digest);
+      } catch (error) {
+        refuse(topic, error);
+      }
     }
+    if (following.size === 0) end();
   }
 
-  /** A change that this caller cannot see sends nothing. */
-  #show(topic: string, view: () => unknown): void {
-    try {
-      const event = eventOf('view', { topic, view: view() });
-      const digest = hash('sha256', event, 'base64');
-      if (digest === this.#sent.get(topic)) return;
-      this.#sent.set(topic, digest);
-      this.#write(event);
-    } catch (error) {
-      this.#refuse(topic, this.#explain(error));
-    }
-  }
-
-  #refuse(topic: string, problem: Problem): void {
-    this.#following.get(topic)?.();
-    this.#following.delete(topic);
-    if (problem.status === 503) this.#outage ??= systemClock.after(afterOutageMs, () => this.#renew());
-    this.#write(eventOf('problem', { topic, problem }));
-    if (this.#following.size === 0) this.#end();
-  }
-
-  #renew(): void {
+  function renew(): void {
     // A short stream ends before a read gives up, and its client must not take the former view for a live one.
-    for (const topic of this.#following.keys())
-      if (!this.#sent.has(topic) && !this.#due.has(topic))
-        this.#write(eventOf('problem', { topic, problem: unavailable() }));
-    this.#write(eventOf('renew', {}));
-    this.#end();
+    for (const topic of following.keys())
+      if (!sent.has(topic) && !due.has(topic)) write(refusalOf(topic, unavailable()));
+    write(eventOf('renew', {}));
+    end();
   }
 
-  #end(): void {
-    this.#output?.close();
-    this.#release();
+  function end(): void {
+    output?.close();
+    release();
   }
 
-  #release(): void {
-    this.#output = undefined;
-    for (const timer of [this.#expiry, this.#heartbeat, this.#outage]) timer?.cancel();
-    for (const leave of this.#following.values()) leave();
-    this.#following.clear();
-    this.#due.clear();
+  function release(): void {
+    output = undefined;
+    for (const timer of [expiry, heartbeat, outage]) timer?.cancel();
+    for (const leaving of following.values()) leaving.abort();
+    for (const map of [following, due]) map.clear();
   }
+
+  function pull(): void {
+    isWanted = true;
+    flush();
+  }
+
+  const body = new ReadableStream({ start: begin, pull, cancel: release }, { highWaterMark: 0 });
+  return new Response(body, { headers });
 }
