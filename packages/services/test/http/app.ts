@@ -2,6 +2,8 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { Cluster } from '@quorate/consensus';
 import { DurableActors, defineWorkflow, Workflows, workflowActorUrl } from '@quorate/services';
 import { type Access, type ExposeOptions, expose, withArgs } from '@quorate/services/http';
@@ -128,3 +130,11 @@ export async function listen(listener: RequestListener): Promise<string> {
 }
 
 export const problem = (status: number, code: string) => [status, { status, code }];
+
+/** What this thread holds after a collection, including buffers. */
+export function heapBytes(): number {
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return heapUsed + arrayBuffers;
+}
