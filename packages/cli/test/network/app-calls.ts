@@ -39,6 +39,8 @@ export interface AppCalls {
   shipOrder(id: string, call: Call): number;
   /** @returns the results or error codes of `read` and `pending` */
   lookAtOrder(id: string, call: Call): unknown[];
+  /** Runs a workflow, which the first call opens with these options. */
+  travel(id: string, options: { eager?: boolean }, call: Call): 'directly' | 'as a job';
   /** Turns tracing on. @returns the names of the spans so far */
   trace(): string[];
   health(call: Call): ClusterHealth;

@@ -30,6 +30,8 @@ export interface DeploymentOptions {
   readonly previousBuild?: string | undefined;
   /** Whether the members that only serve have `app/orders.mjs`. */
   readonly hasOrders?: boolean;
+  /** Whether they have the workflow of `app/trips.mjs`. */
+  readonly hasTrips?: boolean;
   readonly withoutGuard?: string | undefined;
   /** The `ttlMs` of locks, and the `lostAfterMs` of shards and files. */
   readonly ttlMs: number;
@@ -257,6 +259,9 @@ export class Deployment {
     const stateMachines = {
       tally: join(folder, quorate, 'app', 'tally.mjs'),
       ...(this.#options.hasOrders && { orders, parcels: orders }),
+      ...(this.#options.hasTrips && {
+        trips: join(folder, quorate, 'packages/services/dist/workflows/actor.js'),
+      }),
     };
     if (role === 'serve') return { ...member, ...upkeep, stateMachine, stateMachines };
     return {

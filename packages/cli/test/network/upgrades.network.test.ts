@@ -24,7 +24,7 @@ async function underLoad(
   names: string,
   members: Omit<Machine, 'name'>,
   clients: readonly Machine[],
-  earlier: Pick<DeploymentOptions, 'previousBuild' | 'hasOrders'> = {},
+  earlier: Pick<DeploymentOptions, 'previousBuild' | 'hasOrders' | 'hasTrips'> = {},
   isBrief = false,
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-upgrade-'));
@@ -155,6 +155,23 @@ async function beginOrders(deployment: Deployment, oldClient: Machine, newClient
   };
 }
 
+const firstServicesWithWorkflows = 8;
+const firstServicesWithDirectTurns = 9;
+
+/** Both clients are workers of one workflow, and the new one is eager. */
+function beginTrips(oldClient: Machine, newClient: Machine) {
+  let count = 0;
+  const travel = ({ child }: Machine, options = {}) =>
+    child?.call('travel', `${++count}`, options, { timeoutMs });
+  return async function expectTurnsUnder(servicesVersion: number): Promise<void> {
+    const asJob = { ok: true, result: 'as a job' };
+    const travelEagerly = () => travel(newClient, { eager: true });
+    if (servicesVersion < firstServicesWithDirectTurns) expect(await travelEagerly()).toEqual(asJob);
+    else await expect.poll(travelEagerly, soon).toEqual({ ok: true, result: 'directly' });
+    expect(await travel(oldClient)).toEqual(asJob);
+  };
+}
+
 describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
   test("no call fails while two releases upgrade the app's state machine", async () => {
     const release = { quorate: 'current', app: 0 } as const;
@@ -187,6 +204,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
       const build = await buildRelease(release);
       skip(build === undefined, withoutHistory);
       const { actorsVersion } = release;
+      const hasTrips = release.servicesVersion >= firstServicesWithWorkflows;
       const isBrief = isInCi && release !== previous;
       const oldClient: Machine = { name: 'old-client', role: 'client', quorate: 'previous', app: 0 };
       const newClient: Machine = { ...oldClient, name: 'new-client', quorate: 'current' };
@@ -195,7 +213,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         'abcd',
         { role: 'serve', quorate: 'previous', app: 0 },
         [oldClient, newClient],
-        { previousBuild: build, hasOrders: actorsVersion !== undefined },
+        { previousBuild: build, hasOrders: actorsVersion !== undefined, hasTrips },
         isBrief,
       );
       const before = { levels: [release.level], services: [release.servicesVersion], app: [1] };
@@ -206,6 +224,8 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         actorsVersion === undefined
           ? undefined
           : await beginOrders(deployment, oldClient, newClient, actorsVersion);
+      const expectTurnsUnder = hasTrips ? beginTrips(oldClient, newClient) : undefined;
+      await expectTurnsUnder?.(release.servicesVersion);
 
       if (!release.hasSqlTransactions)
         expect(await newClient.child?.call('raiseInTransaction', { timeoutMs: 3_000 })).toMatchObject({
@@ -226,6 +246,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
             .toMatch(`possible, to Quorate ${release.name}`);
         expect(await deployment.inForce()).toEqual(before);
         await orders?.expectKeysWaiting();
+        await expectTurnsUnder?.(release.servicesVersion);
         if (count === 1) for (const leader of members.slice(0, 2)) await orders?.shipUnder(leader, release);
         for (const member of updated.toReversed().slice(0, goingBack[count - 1]))
           await restart(member, { quorate: 'previous' });
@@ -247,6 +268,7 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
         });
       await expect.poll(() => deployment.inForce(), soon).toEqual(after);
       await orders?.expectKeysKept();
+      await expectTurnsUnder?.(newest.servicesVersion);
       await expect.poll(() => deployment.rollback(), soon).toMatch(wayBackAfterwards);
       console.log(`from ${JSON.stringify(before)} to ${JSON.stringify(after)}`);
 

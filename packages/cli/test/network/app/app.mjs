@@ -45,8 +45,9 @@ await db.run(
   patient,
 );
 const heldLocks = new Map();
-/** They are opened at their first use, because 0.2.0 cannot load their module. */
+/** They are opened at their first use, because 0.2.0 cannot load their modules. */
 let orders;
+let trips;
 const openOrders = async (jobs) =>
   DurableActors.open(cluster, 'orders', (await import('./orders.mjs')).default, { ...patient, jobs });
 
@@ -154,6 +155,12 @@ const functions = {
     const opened = await orders;
     const outcomes = await Promise.allSettled([opened.read(id, {}, call), opened.pending(id, call)]);
     return outcomes.map(({ value, reason }) => value ?? reason.code);
+  },
+  async travel(id, options, call) {
+    trips ??= import('./trips.mjs').then(({ openTrips }) => openTrips(cluster, { ...patient, ...options }));
+    const run = (await trips).at(id, call);
+    await run.start();
+    return run.result();
   },
   trace: async () => (await import('./tracing.mjs')).spanNames(),
 
