@@ -62,6 +62,7 @@ export class Proposer implements EffectSource {
   readonly #dueWork = new DueWork();
   readonly #exchangeParts: ExchangeParts;
   readonly #warnedTopics = new Set<string>();
+  #server: TurnServer | undefined;
   #warnedSinceMs = 0;
   /** Undefined until this replica has proposed an entry. */
   #proposing: Proposing | undefined;
@@ -116,8 +117,10 @@ export class Proposer implements EffectSource {
     const { threads, clock } = proposing;
     const answer = (question: unknown): unknown => this.#answer(entry, question as Question);
     const isQuick = this.#hasRuns && commands.length > 0 && commands.every(isCallOfWorker);
-    if (threads === undefined || (isQuick && !this.#state().mayWait))
-      return this.#finish(entry, serveHere(this.#parts, request, clock, answer));
+    if (threads === undefined || (isQuick && !this.#state().mayWait)) {
+      this.#server ??= new TurnServer(this.#parts);
+      return this.#finish(entry, serveHere(this.#server, request, clock, answer));
+    }
     const exchange = new TurnExchange(this.#exchangeParts, entry.plan.tasks, request, answer);
     threads.run(exchange);
     return exchange.settled.then(() => this.#finish(entry, exchange.steps, exchange));
@@ -356,15 +359,13 @@ function requestOf({ plan, turns }: Entry): TurnRequest | undefined {
 }
 
 function serveHere(
-  parts: EntryParts,
+  server: TurnServer,
   request: TurnRequest,
   clock: Proposing['clock'],
   ask: (question: unknown) => unknown,
 ): Step[] {
   const steps: Step[] = [];
   const send = (piece: unknown[]): void => readSteps(piece, steps);
-  send(
-    new TurnServer(parts).serve(request, { nowMs: () => clock.nowMs(), mark: () => undefined, ask, send }),
-  );
+  send(server.serve(request, { nowMs: () => clock.nowMs(), mark: () => undefined, ask, send }));
   return steps;
 }
