@@ -77,6 +77,26 @@ async function exchange(from: SnapshotStore) {
   return { sender, sent, there, warnings, passOn };
 }
 
+test('a peer that answers late gets no chunk of a file that was pruned meanwhile', async () => {
+  const store = await SnapshotStore.open({
+    fileSystem: new MemoryFileSystem().mount(),
+    directory: '/snapshots',
+  });
+  await write(store, 100, 1);
+  const { sender, sent, there, passOn } = await exchange(store);
+  sender.start(b);
+  await settled();
+  sent.length = 0;
+  sender.tick(10);
+  await store.prune(await write(store, 200, 2));
+  await passOn(1);
+  await settled();
+  expect([sent, sender.isSending]).toEqual([[], false]);
+  sender.start(b);
+  await passOn(5);
+  expect(there.latest(0)?.index).toBe(200);
+});
+
 test('what a peer has of one file is not filled up with another that takes its place meanwhile', async () => {
   const disk = new MemoryFileSystem().mount();
   let release: (() => void) | undefined;

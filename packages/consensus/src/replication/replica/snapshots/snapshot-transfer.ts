@@ -102,6 +102,9 @@ export class SnapshotSender {
     if (transfer === undefined || transfer === 'opening' || transfer.id !== id) return;
     if (nextOffset < 0) return this.#end(from, false);
     if (nextOffset >= transfer.meta.sizeBytes) return this.#end(from, true);
+    // The file was replaced while the peer was silent, so the entries after it may be gone. The retry sends the newest.
+    if (nextOffset === 0 && transfer.silentRetries > 0 && !this.#options.snapshots.holds(transfer.meta))
+      return this.#end(from, false);
     const isDuplicate =
       nextOffset === transfer.offset && (transfer.isReading || transfer.chunkSize.isTimingChunk);
     if (isDuplicate) return;
