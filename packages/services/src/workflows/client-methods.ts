@@ -22,7 +22,13 @@ import { appendAndWake, exists, type Run, remove, wake } from './run-state.ts';
 /** What a call of a client has found. */
 export type Verdict = 'ok' | 'absent' | 'conflict';
 
-export type ClientsStart = [runId: string, print: string, value: Payload, trace: string, version?: number];
+export type ClientsStart = [
+  runId: string,
+  print: string,
+  value: Payload,
+  trace: string,
+  version?: number | undefined,
+];
 export type ClientsNotice = [key: string, print: string, value: Payload];
 
 export const conflicts = {
