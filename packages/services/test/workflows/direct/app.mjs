@@ -115,7 +115,8 @@ const functions = {
   },
   async areDirect(ids) {
     const runs = await DurableActors.open(cluster, 'trip', (await import(workflowActorUrl)).default, patient);
-    return Promise.all(ids.map(async (id) => 'direct' in (await runs.get(id, patient))));
+    const states = await Promise.all(ids.map((id) => runs.get(id, patient)));
+    return states.map(({ direct, turn }) => direct !== undefined && turn === 0);
   },
 
   async rehearse(id) {

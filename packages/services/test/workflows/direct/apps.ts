@@ -23,7 +23,7 @@ interface Calls {
   call(method: 'start' | 'notify' | 'cancel', id: string, value?: string): undefined;
   /** @returns the statuses of the runs, once they have ended */
   ends(ids: readonly string[]): (string | null)[];
-  /** @returns whether each run is in a direct turn */
+  /** @returns whether each run is in a direct turn, and has never enqueued a job */
   areDirect(ids: readonly string[]): boolean[];
   /** Runs the saga undisturbed. @returns the method of each commit */
   rehearse(id: string): string[];

@@ -12,7 +12,7 @@ import { oneInCi } from '../../../../core/test/ci-sample.ts';
 import { dumpOf } from '../../rows/dumps.ts';
 import { onRows, RealPostgres, Site } from '../../rows/site.ts';
 import { Apps } from './apps.ts';
-import { expectNoRepetition } from './healthy-steps.ts';
+import { expectLeasesOutlastBurst, expectNoRepetition } from './healthy-steps.ts';
 import { continueSagas, expectTrails, holdSagas, saga, shortRun } from './held-sagas.ts';
 
 const ttlMs = 3_000;
@@ -150,5 +150,7 @@ describe.concurrent('a direct turn', () => {
 test('a burst of starts repeats no healthy step', async () => {
   await using site = new Site();
   const { apps, app, rival } = await pairOn(site);
-  await expectNoRepetition(apps, { worker: app, rival, ttlMs }, () => app.ask('burst', 1.5 * ttlMs));
+  await expectNoRepetition(apps, { worker: app, rival, ttlMs }, () =>
+    expectLeasesOutlastBurst(app, app, ttlMs),
+  );
 });

@@ -8,7 +8,7 @@ import { freeAddresses } from '../../../../../examples/machines/members.ts';
 import { buildRelease, previous, withoutHistory } from '../../../../cli/test/network/previous-release.ts';
 import { oneInCi } from '../../../../core/test/ci-sample.ts';
 import { type App, Apps } from './apps.ts';
-import { expectNoRepetition } from './healthy-steps.ts';
+import { expectLeasesOutlastBurst, expectNoRepetition } from './healthy-steps.ts';
 import { continueSagas, expectTrails, holdSagas } from './held-sagas.ts';
 
 const ttlMs = 3_000;
@@ -66,8 +66,9 @@ describe.concurrent('sagas before and after each commit', () => {
 });
 
 const troubles: Record<string, (member: App, worker: App) => Promise<unknown>> = {
-  'a burst of starts in its process': (_, worker) => worker.ask('burst', 1.5 * ttlMs),
-  'a leader that is busy with the starts of another process': (member) => member.ask('burst', 1.5 * ttlMs),
+  'a burst of starts in its process': (_, worker) => expectLeasesOutlastBurst(worker, worker, ttlMs),
+  'a leader that is busy with the starts of another process': (member, worker) =>
+    expectLeasesOutlastBurst(worker, member, ttlMs),
   async 'a node that is frozen for longer than its lease'(member) {
     member.signal('SIGSTOP');
     await sleep(1.2 * ttlMs);

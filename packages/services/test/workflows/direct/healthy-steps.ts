@@ -5,6 +5,12 @@ import { shortRun } from './held-sagas.ts';
 
 const ids = Array.from({ length: 20 }, (_, at) => `long ${at}`);
 
+/** The job of a lease that has ended would wait behind those of the burst, so the steps alone might not show it. */
+export async function expectLeasesOutlastBurst(worker: App, starter: App, ttlMs: number): Promise<void> {
+  await starter.ask('burst', 1.5 * ttlMs);
+  expect(await worker.ask('areDirect', ids), 'the leases were renewed in time').not.toContain(false);
+}
+
 /** The steps fill the slots of the worker, so that it spends its time on the trouble. */
 export async function expectNoRepetition(
   apps: Apps,
