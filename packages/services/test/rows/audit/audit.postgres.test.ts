@@ -39,7 +39,7 @@ test.concurrent.each([
     'is lost',
     replacing('actor_store_1', 'AND l.version = c.base FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
   ],
-])('the audit finds %s', { tags: ['long'] }, async (_, finding, plant) => {
+])('the audit finds %s', { tags: ['long'], timeout: 300_000 }, async (_, finding, plant) => {
   const { violations } = await audit({ seed, seconds: 0, faults: Array(6).fill('lose answers'), plant });
   expect(violations).toContainEqual(expect.stringContaining(finding));
 });

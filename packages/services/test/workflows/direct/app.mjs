@@ -68,7 +68,11 @@ async function commit(id, run, actor, method, ...args) {
   // If its lease ends before the fault, the job must not take the run past its point.
   if (run.resumed !== undefined) await run.resumed;
   const send = () => actor[method](...args);
-  const answer = await (run.commits.push(method) - 1 === run.commit ? hold(id, run, send) : send());
+  // A run that has left its direct turns would never reach its point.
+  const isAstray = run.commit !== undefined && ['start', 'notify', 'begin', 'giveBack'].includes(method);
+  const isAtPoint = run.commits.push(method) - 1 === run.commit;
+  const isHeld = run.resumed === undefined && (isAtPoint || isAstray);
+  const answer = await (isHeld ? hold(id, run, send) : send());
   events.emit(`${method} ${id}`);
   return answer;
 }

@@ -33,7 +33,7 @@ async function pairOn(site: Site, server = shared) {
   return { apps, address, start, app: await start(address), rival: await start(server) };
 }
 
-describe.concurrent('sagas before and after each commit', () => {
+describe.concurrent('sagas before and after each commit', { timeout: 300_000 }, () => {
   test('repeat no recorded step and lose no undo when their process is killed', async () => {
     await using site = new Site();
     const { apps, app, rival } = await pairOn(site);

@@ -24,7 +24,7 @@ async function startMember(apps: Apps) {
   return { client, member: await apps.start({ ...alone(apps), ...client, here: 'a' }) };
 }
 
-describe.concurrent('sagas before and after each commit', () => {
+describe.concurrent('sagas before and after each commit', { timeout: 300_000 }, () => {
   test('repeat no recorded step and lose no undo when their process is killed', async () => {
     await using apps = new Apps();
     const app = await apps.start(alone(apps));

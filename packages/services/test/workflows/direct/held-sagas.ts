@@ -1,4 +1,5 @@
 /** Sagas in direct turns, one before and one after each commit, and what must become of them after a fault. */
+import { Turns } from '@quorate/core/internal';
 import { expect } from 'vitest';
 import type { App, Apps, Point } from './apps.ts';
 
@@ -36,8 +37,15 @@ const durableOf = ({ commit, moment }: Point): string[] =>
 const countOf = (method: string, point: Point): number =>
   durableOf(point).filter((one) => one === method).length;
 
+/** On a busy machine, several tests that start their sagas at once would let each other's leases end. */
+const oneAtATime = new Turns(1);
+
 /** Also leaves the run `long` in its first step. */
-export async function holdSagas(apps: Apps, app: App, ttlMs: number): Promise<void> {
+export function holdSagas(apps: Apps, app: App, ttlMs: number): Promise<void> {
+  return oneAtATime.run(() => holdSagasNow(apps, app, ttlMs));
+}
+
+async function holdSagasNow(apps: Apps, app: App, ttlMs: number): Promise<void> {
   // A worker that cannot read the settings of its queue within a second uses a job.
   const direct = 'the worker has got its direct turns in time';
   // A notice borrows its slot before the earlier turn has returned one.
@@ -97,10 +105,11 @@ export function expectTrails(apps: Apps, unrecorded: 'runs again' | 'may run aga
   expect(inRequests, 'steps in the async context of a request').toEqual([]);
 }
 
-/** The trail of a saga that is cancelled after these steps. */
+/** The trail of a saga that is cancelled after these steps. A drain can leave the next one announced, so it may be undone too. */
 function undoneAfter(trail: readonly string[]): string[] {
   const steps = saga.slice(0, trail.filter((what) => !what.startsWith('un')).length);
-  const undos = steps.filter((what) => what.startsWith('book')).map((what) => `un${what}`);
+  const announced = saga.slice(0, steps.length + Number(trail.includes(`un${saga[steps.length]}`)));
+  const undos = announced.filter((what) => what.startsWith('book')).map((what) => `un${what}`);
   return [...steps, ...undos.reverse()];
 }
 
