@@ -148,7 +148,7 @@ export function settingsOf(options: EmbedOptions): Settings {
     ...cluster
   } = options;
   checkFlag('reload', reload);
-  if (typeof workflowOptions !== 'object' || workflowOptions === null)
+  if (typeof workflowOptions !== 'object' || workflowOptions === null || Array.isArray(workflowOptions))
     throw optionInvalid('workflowOptions', workflowOptions, 'an object with the options of Workflows.open');
   return {
     actors: definitionsOf('actors', actors),

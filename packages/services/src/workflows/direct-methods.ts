@@ -1,6 +1,14 @@
 /** The methods and timers of a run's actor for direct turns, which a worker holds under a lease and without a job. */
 import { type ClientsNotice, type ClientsStart, forClients, type Verdict } from './client-methods.ts';
-import type { Direct, Lease, Report, Taken, Taker } from './run-format.ts';
+import {
+  type Direct,
+  fromPayload,
+  type Lease,
+  type Payload,
+  type Report,
+  type Taken,
+  type Taker,
+} from './run-format.ts';
 import { exists, holds, type Run, type Urgency, wake } from './run-state.ts';
 import { beginTurn, closeTurn, endTurn } from './turn-state.ts';
 
@@ -8,7 +16,7 @@ import { beginTurn, closeTurn, endTurn } from './turn-state.ts';
 export type Cause =
   | readonly ['start', ClientsStart]
   | readonly ['notify', ClientsNotice]
-  | readonly ['append', [name: string, value: unknown]];
+  | readonly ['append', [name: string, value: Payload]];
 
 /** What the method of a cause returns. */
 export type Answer = Verdict | number;
@@ -27,7 +35,8 @@ export const forDirectTurns = {
     const answer = answerTo(run, cause);
     state.job = 'none';
     if (state.length === length) return [answer, null];
-    Object.assign(state, { status: 'running', waitingFor: [] });
+    // With the number of the last job, a late `begin` of that job would take the run away.
+    Object.assign(state, { status: 'running', waitingFor: [], turn: state.turn + 1 });
     const taken = beginTurn(run, worker, from);
     state.direct = direct;
     prolong(run);
@@ -69,7 +78,8 @@ export const leaseTimers = {
 
 function answerTo(run: Run, [method, args]: Cause): Answer {
   if (method === 'start') return forClients.start(run, ...args);
-  return method === 'notify' ? forClients.notify(run, ...args) : forClients.append(run, ...args);
+  if (method === 'notify') return forClients.notify(run, ...args);
+  return forClients.append(run, args[0], fromPayload(args[1]));
 }
 
 function prolong(run: Run): void {

@@ -1,7 +1,8 @@
 /** The worker's side of the option `eager`: a call that would enqueue a job takes the run, and this process continues it. */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import type { CallOptions } from '@quorate/consensus';
 import { messageOf } from '@quorate/core';
+import { inNeutralScope } from '@quorate/core/internal';
+import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { workflowQueueOf } from '../format/queue-messages.ts';
 import type { Lender, Slot } from '../jobs/lent-slots.ts';
@@ -14,6 +15,8 @@ import type { Begun } from './turn.ts';
 
 /** The limit for reading the queue's settings, and how long the calls then keep to the queue. */
 const closedMs = 1_000;
+/** If `take` has needed longer, the settings are read again. */
+const settingsMsMax = 100;
 
 export interface DirectParts {
   readonly name: string;
@@ -33,8 +36,6 @@ const ignore = (): undefined => undefined;
 
 export class DirectTurns {
   readonly #parts: DirectParts;
-  /** A direct turn must not see the request that has caused it, because a later turn of the run would not. */
-  readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #justTaken = new Map<string, TakenTurn>();
   #isSupported = false;
   #closedUntilMs = 0;
@@ -54,7 +55,8 @@ export class DirectTurns {
     const { worker, lender, services } = this.#parts;
     if (worker.clock.nowMs() < this.#closedUntilMs || worker.isClosing()) return undefined;
     if (!this.#isSupported) return void this.checkSupport();
-    const slot = services.environment.restriction?.().aborted === true ? undefined : lender.lend();
+    const slot =
+      services.environment.restriction?.().aborted === true ? undefined : inNeutralScope(() => lender.lend());
     return slot && this.#take(id, cause, options, slot);
   }
 
@@ -78,21 +80,28 @@ export class DirectTurns {
     // All turns of a run share a trace, so a start without one begins it.
     const taking = cause[0] === 'start' && !activeTrace() ? traceTurn(name, id, '', take) : take();
     // If the settings were read first, a later call could overtake this one.
-    const isOpen = this.#isQueueOpen();
+    const wasOpen = this.#isQueueOpen();
     const [answer, taken] = await taking.catch((error: unknown) => {
-      this.#hold(slot, this.#inOwnContext(giveBack));
+      this.#hold(slot, inNeutralScope(giveBack));
       throw error;
     });
     if (taken === null) {
       slot.giveBack();
       return answer;
     }
+    const isOpen = clock.nowMs() - askedAtMs > settingsMsMax ? this.#isQueueOpen() : wasOpen;
+    const mayRun = isOpen.then((open) => open && !worker.isClosing() && !slot.signal.aborted);
     const work = async (): Promise<TurnEnd> =>
-      (await isOpen) && !worker.isClosing() && !slot.signal.aborted
-        ? await this.#runLeased(id, { ...taken, askedAtMs }, slot)
-        : await giveBack();
-    const end = this.#inOwnContext(() => worker.runTurn(id, taken.state.trace, work));
+      (await mayRun) ? await this.#runLeased(id, { ...taken, askedAtMs }, slot) : await giveBack();
+    // Like a job, the turn sees nothing of the request that has caused it.
+    const end = inNeutralScope(() => worker.runTurn(id, taken.state.trace, work));
     this.#hold(slot, end);
+    // The caller's next call may be a cancellation. That prevents the next step only if the turn has been given back.
+    using call = new Call(clock, options);
+    await call.atMost(
+      2 * closedMs,
+      mayRun.then((runs): unknown => runs || end),
+    );
     if (this.#justTaken.size === 0) clock.defer(() => this.#justTaken.clear());
     this.#justTaken.set(id, { runId: taken.state.runId, end });
     return answer;

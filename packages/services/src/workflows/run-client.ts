@@ -193,16 +193,17 @@ export class RunClient {
   /** A leader of 0.7.0 lacks the method, so the call waits for its update. */
   async #append(id: string, name: string, value: unknown, options: WorkflowRunOptions): Promise<number> {
     checkName('name', name, 1, labelBytesMax);
-    const copy = fromPayload(toPayload(value));
+    const payload = toPayload(value);
     const { idempotencyKey, ...limits } = options;
     using call = new Call(this.#worker.clock, { ...limits, timeoutMs: timeoutMsOf(limits) });
     for (;;) {
       try {
         // The answer of `take` would be kept under the key, and a repetition would get the same lease.
         const direct = idempotencyKey === undefined ? this.#direct : undefined;
-        const round = direct?.call(checkId(id), ['append', [name, copy]], call.remaining());
+        const round = direct?.call(checkId(id), ['append', [name, payload]], call.remaining());
         if (round !== undefined) return Number(await round);
-        return await this.#runs.at(checkId(id), { ...call.remaining(), idempotencyKey }).append(name, copy);
+        const run = this.#runs.at(checkId(id), { ...call.remaining(), idempotencyKey });
+        return await run.append(name, fromPayload(payload));
       } catch (error) {
         if (!hasCode(error, 'ERR_COMMAND_FAILED')) throw error;
         const { code, details } = (error as CodedError).details as {

@@ -92,7 +92,7 @@ export interface RunState {
   version: number;
   /** Of the history. */
   length: number;
-  /** The number of the latest job. */
+  /** The number of the latest job or direct turn. */
   turn: number;
   /** The job is `begun` once a worker has had it. */
   job: 'none' | 'enqueued' | 'begun';

@@ -4,6 +4,7 @@ import { defineWorkflow, Jobs, Workflows } from '@quorate/services';
 import type { WorkloadCluster } from '@quorate/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { range } from '../contract/steps.ts';
+import { Hold, intercepted } from '../intercept.ts';
 import { all, patient } from './contract.ts';
 import { wrap } from './model/actor-methods.ts';
 import { onOneNode, simulateShop } from './shop.ts';
@@ -214,14 +215,50 @@ test('a drain lets a direct turn finish, and hands the others to the queue at it
     expect(begun).toEqual(['web short', 'web long', 'idle long']);
   }));
 
-test('a direct turn does not see the context of its request', () =>
+test('a direct turn sees neither the context of its request, nor that of the request which opened the workflow', () =>
   onOneNode(async ({ open }) => {
     const request = new AsyncLocalStorage<string>();
     const order = defineWorkflow({
       steps: { look: () => request.getStore() ?? 'none' },
       run: ({ steps }) => steps.look(),
     });
-    const run = (await open(order, { eager: true })).at('a');
-    await request.run('ada', () => run.start());
+    const run = (await request.run('ann', () => open(order, { eager: true }))).at('a');
+    await request.run('bob', () => run.start());
     expect(await run.result()).toBe('none');
+  }));
+
+test('a cancellation directly after a start in a paused queue prevents the first step', () =>
+  onOneNode(async ({ cluster }) => {
+    const { open, begun } = orders(cluster);
+    const run = (await open('web')).at('a');
+    const jobs = await Jobs.open(cluster, { ...patient, work: [], threads: false });
+    await jobs.configure(queue, { paused: true });
+    await run.start(0);
+    await run.cancel();
+    await jobs.configure(queue, { paused: false });
+    await expect(run.result()).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+    expect(begun).toEqual([]);
+  }));
+
+test('a pause binds a turn whose start was held up until after it', () =>
+  onOneNode(async ({ cluster }) => {
+    const [work, hold] = [vi.fn(), new Hold()];
+    const order = defineWorkflow({ steps: { work }, run: ({ steps }) => steps.work() });
+    const slow = intercepted(
+      cluster.addClient('web'),
+      (call) => call.includes('take' as never) && hold.pass(),
+    );
+    const web = await Workflows.open({ ...slow, spawn: cluster.spawn }, 'order', order, {
+      ...patient,
+      eager: true,
+    });
+    const started = web.at('a', patient).start();
+    await hold.reached;
+    await cluster.sleep(500);
+    const jobs = await Jobs.open(cluster, { ...patient, work: [], threads: false });
+    await jobs.configure(queue, { paused: true });
+    hold.release();
+    await started;
+    await cluster.sleep(5_000);
+    expect(work).not.toHaveBeenCalled();
   }));

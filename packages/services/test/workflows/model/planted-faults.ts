@@ -2,7 +2,7 @@
 import type { Entry } from '../../../src/workflows/run-format.ts';
 import { Scope } from '../../../src/workflows/scope.ts';
 import { Wishes } from '../../../src/workflows/wishes.ts';
-import { wrap } from './actor-methods.ts';
+import { together, wrap } from './actor-methods.ts';
 
 interface PlantedFault {
   plant(): Disposable;
@@ -65,13 +65,17 @@ export const plantedFaults: Record<string, PlantedFault> = {
         (record) => (run, lease, event) =>
           record(run, direct.has(lease.join()) ? [lease[0], run.state.epoch] : lease, event),
       );
-      return {
-        [Symbol.dispose]() {
-          taking[Symbol.dispose]();
-          recording[Symbol.dispose]();
-        },
-      };
+      return together(taking, recording);
     },
+  },
+  'a direct turn has the number of the last job': {
+    finding: /each run ends/,
+    plant: () =>
+      wrap('take', (take) => (run, ...given) => {
+        const [answer, taken] = take(run, ...given);
+        if (taken !== null) run.state.turn--;
+        return [answer, taken];
+      }),
   },
   'arguments are not checked': {
     finding: ofReplay,
@@ -94,7 +98,7 @@ export const plantedFaults: Record<string, PlantedFault> = {
       ),
   },
   'an inner scope is not stopped': {
-    finding: /closed scope|stopped scope|its scope|after a stop|is undone|each run ends/,
+    finding: /closed scope|stopped scope|its scope|unless it was stopped|after a stop|is undone|each run ends/,
     plant: () =>
       replace(
         Scope.prototype,

@@ -8,6 +8,7 @@ import type { RunActors } from '../../../src/workflows/run-reader.ts';
 import { range } from '../../contract/steps.ts';
 import { all, stock } from '../contract.ts';
 import { openStarters, order, type Receipt, type Starter } from './customer.ts';
+import { sendLateBegins } from './late-begins.ts';
 import { Operator, type Ticket } from './operator.ts';
 import { Outside, type Sighting } from './outside.ts';
 import { drawRun } from './plan.ts';
@@ -37,6 +38,7 @@ export async function play(cluster: WorkloadCluster): Promise<EndedRun[]> {
   // The compiler takes the package's types from the build, and those of the actor from the sources.
   const actors = (await DurableActors.open(cluster, 'order', runActor as never)) as object as RunActors;
   const shelves = await DurableActors.open(cluster, 'stock', stock);
+  using _late = sendLateBegins(cluster, actors);
   const workers = new Workers(cluster, outside);
 
   const receipts = new Map<string, Receipt>();
