@@ -20,7 +20,10 @@ function programsIn(page: string): (string | undefined)[] {
   );
 }
 
-const [cart = '', cartMain = '', , counter = '', swap = ''] = programsIn('README.md');
+const ofReadme = programsIn('README.md');
+const [cart = '', cartMain = ''] = ofReadme;
+const swap = ofReadme.find((code) => code?.includes('./counter.ts')) ?? '';
+const counter = readFileSync(join(root, 'examples/counter/counter.ts'), 'utf8');
 export const [invoice = ''] = programsIn('docs/guides/locks.md');
 
 export async function runsInvoiceOfGuide(app: App): Promise<void> {
