@@ -3,17 +3,10 @@ import { lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs
 import { isBuiltin } from 'node:module';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { messageOf } from '@quorate/core';
-import type { ImportKind, Metafile, Plugin } from 'esbuild';
+import type { Metafile, Plugin } from 'esbuild';
 import { bundle, packageNameOf } from './bundler.ts';
+import type { ExternalImport } from './external-import.ts';
 import { ancestorsOf, packageFileIn, packageIn } from './packages.ts';
-
-export interface ExternalImport {
-  /** As the source has it, such as `quorate/services`. */
-  readonly path: string;
-  readonly kind: ImportKind;
-  /** The absolute path of the importing file's folder. */
-  readonly from: string;
-}
 
 /**
  * The imports that the output keeps because of `external`. esbuild also keeps a `require` in a `try` block that it cannot
