@@ -1,8 +1,11 @@
 /** Direct turns in a simulated cluster: when a process takes one, and how it gives it up. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { renewsLeaseKey } from '@quorate/consensus/internal';
 import { defineWorkflow, Jobs, Workflows } from '@quorate/services';
 import type { WorkloadCluster } from '@quorate/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { actorCommandKind } from '../../src/actors/message.ts';
+import runActor from '../../src/workflows/actor.ts';
 import { range } from '../contract/steps.ts';
 import { Hold, intercepted } from '../intercept.ts';
 import { all, patient } from './contract.ts';
@@ -178,6 +181,28 @@ test('a long step keeps its lease, also through an outage of the nodes', () =>
     await web.at('a').result();
     expect(begun).toEqual(['web a']);
   }));
+
+test('an outage uses up only half of a lease, so a worker that needs a moment afterwards keeps its run', () =>
+  onOneNode(async ({ cluster }) => {
+    const { open, begun } = orders(cluster);
+    const [web, idle] = [await open('web', { ttlMs: 20_000 }), await open('idle')];
+    await web.at('a').start(60_000);
+    await cluster.faults.pause('web');
+    for (const node of cluster.nodes) await cluster.faults.kill(node);
+    await cluster.sleep(30_000);
+    for (const node of cluster.nodes) await cluster.faults.restart(node);
+    await idle.get('a', patient);
+    await cluster.sleep(5_000);
+    await cluster.faults.resume('web');
+    await idle.at('a').result();
+    expect(begun).toEqual(['web a']);
+  }));
+
+test('a busy leader can tell renewals from the other calls', () => {
+  const renews = Reflect.get(runActor.create(), renewsLeaseKey);
+  const calls = ['renew', 'take'].map((method) => [actorCommandKind.call, 'a', method, []]);
+  expect([...calls, null].map(renews)).toEqual([true, false, false]);
+});
 
 test.each([
   { takers: 'another worker', steps: ['web a', 'idle a'], warnings: 1 },
