@@ -69,7 +69,7 @@ export function callsOf(base: string, options: ConnectOptions) {
     // Pages without HTTPS lack `randomUUID`.
     const given = limits.idempotencyKey ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
     // A header carries only printable ASCII, and loses the spaces at its ends.
-    const key = given.replace(/[^ -~]+|^ | $/g, encodeURIComponent);
+    const key = String(given).replace(/[^ -~]+|^ | $/g, encodeURIComponent);
     const url = `${base}/${topic}/${encodeURIComponent(method)}`;
     const turn = lastCalls.get(topic);
     const result = repeat({ url, body: JSON.stringify(input) ?? '', key }, limits, turn);

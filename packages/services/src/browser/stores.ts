@@ -25,6 +25,8 @@ interface Watched {
   snapshot: Snapshot<unknown>;
   /** The data of the last event, so that a view which a new stream repeats renders nothing. */
   data?: string | undefined;
+  /** Runs while the topic is live, but no new stream has confirmed that. */
+  doubt?: ReturnType<typeof setTimeout> | undefined;
   readonly listeners: Set<(snapshot: Snapshot<unknown>) => void>;
 }
 
@@ -34,8 +36,17 @@ const initial: Snapshot<never> = { view: undefined, status: 'connecting' };
 const topicsMax = 200;
 const gatherMs = 10;
 const pollMs = 2_000;
+const confirmMs = 5_000;
+
+const isLive = (topic?: Watched): boolean => topic?.snapshot.status === 'live';
+
+function endDoubt(topic: Watched): void {
+  clearTimeout(topic.doubt);
+  topic.doubt = undefined;
+}
 
 function update(topic: Watched, snapshot: Snapshot<unknown>, data?: string): void {
+  endDoubt(topic);
   topic.snapshot = snapshot;
   topic.data = data;
   // A listener that throws must not break the stream of the others.
@@ -71,6 +82,7 @@ export function storesOf(base: string, options: ConnectOptions) {
     if (topic === undefined) return;
     if (type === 'problem') return lose(topic, new RequestError(problem));
     failures = 0;
+    endDoubt(topic);
     if (data !== topic.data) update(topic, { view, status: 'live' }, data);
   }
 
@@ -83,6 +95,7 @@ export function storesOf(base: string, options: ConnectOptions) {
     page[listen]?.('online', reconnect);
     if (page.document?.hidden && !options.whileHidden) for (const topic of requested) lose(topic);
     else if (watched.size > 0) {
+      for (const topic of requested) if (isLive(topic)) topic.doubt ??= setTimeout(lose, confirmMs, topic);
       stream = new AbortController();
       void read(stream.signal);
     }
@@ -90,23 +103,24 @@ export function storesOf(base: string, options: ConnectOptions) {
 
   async function read(signal: AbortSignal): Promise<void> {
     const beganAtMs = Date.now();
-    let hasHeard = false;
     const consume = (text: string): string => {
-      hasHeard = true;
-      if (Date.now() - beganAtMs < pollMs / 2) mayBeBuffered = false;
       const events = text.split('\n\n');
       const rest = events.pop() ?? '';
+      // A proxy that buffers also passes on bytes early if its buffer is full, but cuts them anywhere.
+      if (rest === '' && Date.now() - beganAtMs < pollMs / 2) mayBeBuffered = false;
       for (const event of events) if (!signal.aborted) receive(event);
       return rest;
     };
     for (const topic of [...watched.values()].slice(topicsMax))
       lose(topic, new RequestError({ status: 400, detail: `A client watches at most ${topicsMax} topics.` }));
     const topics = [...watched.keys()].slice(0, topicsMax);
+    // On a slow link, the topics that the last stream has not reached go first.
+    topics.sort((one, other) => Number(isLive(watched.get(one))) - Number(isLive(watched.get(other))));
     const body = JSON.stringify({ topics, streamMs: mayBeBuffered ? pollMs : undefined });
     const request = { url: `${base}/watch`, body, consume };
     const error = await exchange(options, request, signal).then(() => undefined, requestErrorOf);
     if (signal.aborted) return;
-    mayBeBuffered ||= !hasHeard && error?.status === 0;
+    mayBeBuffered ||= error?.status === 0;
     for (const topic of watched.values()) lose(topic, error);
     // All clients of an instance come back together, so even the first attempt waits up to a second.
     retry = setTimeout(reconnect, backoffMs(2 + failures++));
@@ -118,7 +132,8 @@ export function storesOf(base: string, options: ConnectOptions) {
     isGathering = true;
     setTimeout(() => {
       isGathering = false;
-      for (const [name, { listeners }] of watched) if (listeners.size === 0) watched.delete(name);
+      for (const [name, topic] of watched)
+        if (topic.listeners.size === 0 && watched.delete(name)) endDoubt(topic);
       if (watched.size !== requested.size || [...watched.values()].some((one) => !requested.has(one)))
         reconnect();
     }, gatherMs);

@@ -80,7 +80,7 @@ export function embed<
       await known.close(drainMs);
     },
   };
-  definitionsOfEmbedded.set(embedded, settings);
+  definitionsOfEmbedded.set(embedded.close, settings);
   return embedded;
 }
 

@@ -74,7 +74,7 @@ export function expose<
   checkWhole('watchesMax', watchesMax, 1);
   const kinds = kindsOf(actors, workflows);
   // This finds what is listed but does not exist, without starting an embedded cluster.
-  const known = 'open' in app ? definitionsOfEmbedded.get(app) : app;
+  const known = 'open' in app ? definitionsOfEmbedded.get(Reflect.get(app, 'close')) : app;
   if (known !== undefined) for (const kind of kinds.values()) kind.in(known);
   const open = () => ('open' in app ? app.open() : app);
   const fetch = routesOf(kinds, { path, bodyBytesMax, streamMs, watchesMax, open, identify, onError });

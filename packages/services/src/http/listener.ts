@@ -15,7 +15,7 @@ export async function listen(
 ): Promise<void> {
   const left = new AbortController();
   if (outgoing.destroyed) left.abort();
-  outgoing.once('close', () => outgoing.writableFinished || left.abort());
+  outgoing.once('close', () => outgoing.writableEnded || left.abort());
   try {
     const chunks = incoming.iterator({ destroyOnReturn: false });
     const request = requestOf(incoming, chunks, left.signal);

@@ -3,13 +3,22 @@ import { Problem } from './problems.ts';
 
 /** Plain JSON would turn a `Map` or a `Set` into `{}`, and throw for a `bigint`. */
 export function toJson(value: unknown): string {
-  return JSON.stringify(value ?? null, function (this: Record<string, unknown>, name, field: unknown) {
+  let hasPromise = false;
+  const json = JSON.stringify(value ?? null, function (this: Record<string, unknown>, name, field: unknown) {
     if (typeof field !== 'object') return typeof field === 'bigint' ? String(field) : field;
     // `field` is what `toJSON` has made of a `Buffer`.
     const given = this[name];
     if (given instanceof Uint8Array) return Buffer.from(given).toString('base64');
-    return given instanceof Map || given instanceof Set ? [...given] : field;
+    if (typeof Object(given).then !== 'function')
+      return given instanceof Map || given instanceof Set ? [...given] : field;
+    // An unhandled rejection would end the process.
+    Promise.resolve(given).catch(() => undefined);
+    hasPromise = true;
+    return null;
   });
+  if (hasPromise)
+    throw new TypeError('a view has returned a promise, or one inside its value, but has to be synchronous');
+  return json;
 }
 
 export function answer(value: unknown, more: Record<string, string> = {}): Response {

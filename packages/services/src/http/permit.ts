@@ -48,13 +48,7 @@ export async function permitFor({ kind, access }: Address, app: Opened): Promise
     // The rights to a run follow from its input, so a permit for an unused id must not show a run that starts later.
     const run = runIn(kind, seen);
     if (run !== undefined && run.startedAtMs !== startedAtMs) await ask(run);
-    return () => {
-      const view = seen === undefined ? null : (kind.view?.(seen, access.caller) ?? null);
-      if (typeof Object(view).then !== 'function') return view;
-      // An unhandled rejection would end the process.
-      Promise.resolve(view).catch(() => undefined);
-      throw new TypeError(`the view of ${access.kind} has returned a promise, but has to be synchronous`);
-    };
+    return () => (seen === undefined ? null : (kind.view?.(seen, access.caller) ?? null));
   }
 
   const run = kind.isWorkflow ? runIn(kind, await target.read(access.id)) : undefined;

@@ -1,10 +1,11 @@
 /** The three requests of the protocol: a call, a read and a watch. */
+import { systemClock } from '@quorate/core';
 import { keyOf, readJson, readWatch, requireJson, validate, waitMsOf } from './input.ts';
 import type { Kind } from './kinds.ts';
 import type { Caller, Opened } from './listing.ts';
 import { answer } from './output.ts';
 import { type Address, type Asker, addressOf, permitFor } from './permit.ts';
-import { explainerOf, notFound, Problem, problemOfCall, problemOfRejection } from './problems.ts';
+import { explainerOf, malformed, notFound, Problem, problemOfCall, problemOfRejection } from './problems.ts';
 import { streamOf } from './stream.ts';
 import { watchesOf } from './watches.ts';
 
@@ -40,14 +41,23 @@ export function routesOf(kinds: ReadonlyMap<string, Kind>, settings: Settings) {
       throw new TypeError('identify has to return an object whose id is a nonempty string');
     if (isWatch) return watch({ request, caller });
     const address = addressOf(kinds, segments, { request, caller });
-    return answer(await (verb === 'GET' ? read(address) : call(address)));
+    return verb === 'GET' ? await read(address) : answer(await call(address));
+  }
+
+  /** What `identify` has found holds for `streamMs`, which a caller must not prolong by sending slowly. */
+  async function inTime<Body>(reading: Promise<Body>): Promise<[Body, leftMs: number]> {
+    const untilMs = systemClock.nowMs() + settings.streamMs;
+    const body = await reading;
+    const leftMs = untilMs - systemClock.nowMs();
+    if (leftMs <= 0) throw malformed('The body has taken too long.', 408);
+    return [body, leftMs];
   }
 
   async function call({ kind, access }: Address): Promise<unknown> {
     const { request, caller, id, method } = access;
     const key = keyOf(request, caller);
     // The body comes first, or a caller could obtain a permit, and use it much later by sending slowly.
-    const body = await readJson(request, settings.bodyBytesMax);
+    const [body] = await inTime(readJson(request, settings.bodyBytesMax));
     const { target, run } = await permitFor({ kind, access }, await open());
     // `allow` has seen no run, so the call must not reach one that somebody else starts meanwhile.
     if (kind.isWorkflow && run === undefined && method !== 'start') throw notFound();
@@ -62,24 +72,26 @@ export function routesOf(kinds: ReadonlyMap<string, Kind>, settings: Settings) {
     }
   }
 
-  async function read(address: Address): Promise<unknown> {
+  async function read(address: Address): Promise<Response> {
     const permit = await permitFor(address, await open());
     const { kind, access, target, run, viewOf } = permit;
     if (kind.isWorkflow) {
       const [view, waitMs] = [(await viewOf(run))(), waitMsOf(access.request)];
+      const first = answer(view);
       // A wait would reveal a run that the view hides.
-      if (view === null || run?.endedAtMs !== undefined || waitMs === 0) return view;
-      await watches.untilEnded(permit, waitMs);
+      if (view === null || run?.endedAtMs !== undefined || waitMs === 0) return first;
+      await watches.untilEnded(permit, Math.min(waitMs, settings.streamMs));
     }
-    return (await viewOf(await target.read(access.id)))();
+    return answer((await viewOf(await target.read(access.id)))());
   }
 
   async function watch(asker: Asker): Promise<Response> {
-    const { topics, streamMs } = await readWatch(asker.request);
+    const [{ topics, streamMs }, leftMs] = await inTime(readWatch(asker.request));
     const subscribe = watches.subscriberOf(kinds, asker, await open());
-    return streamOf(topics, subscribe, Math.min(streamMs, settings.streamMs), asker.request.signal, explain);
+    return streamOf(topics, subscribe, Math.min(streamMs, leftMs), asker.request.signal, explain);
   }
 
-  return (request: Request, context?: unknown): Promise<Response> =>
-    route(request, context).catch((error: unknown) => answer(explain(error)));
+  const refuse = (error: unknown): Response => answer(explain(error));
+  // The first refusal fails if the details of a rejection cannot be written as JSON.
+  return (request: Request, context?: unknown) => route(request, context).catch(refuse).catch(refuse);
 }

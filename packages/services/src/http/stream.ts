@@ -100,8 +100,9 @@ export function streamOf(
 
   function renew(): void {
     // A short stream ends before a read gives up, and its client must not take the former view for a live one.
-    for (const topic of following.keys())
-      if (!sent.has(topic) && !due.has(topic)) write(refusalOf(topic, unavailable()));
+    for (const topic of following.keys()) if (!sent.has(topic)) write(refusalOf(topic, unavailable()));
+    // A slow reader misses views, but no refusal.
+    for (const [topic, next] of due) if (next instanceof Problem) write(refusalOf(topic, next));
     write(eventOf('renew', {}));
     end();
   }

@@ -1,6 +1,7 @@
 // @module-tag slow
 /** What a caller can reach through calls and reads, and what it gets back. */
 import { CodedError } from '@quorate/core';
+import { DurableActors, defineDurableActor } from '@quorate/services';
 import { type Access, expose, withArgs } from '@quorate/services/http';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
@@ -277,6 +278,16 @@ describe('only listed rejections get out', () => {
     expect(errors).toEqual([thrown]);
   });
 
+  test('a listed rejection whose details are circular gives 500', async () => {
+    const keep = withArgs(true, (): [1] => {
+      const details = { author: 'ada' };
+      throw new Banned('You are banned.', Object.assign(details, { details }));
+    });
+    const actors = { room: { allow, methods: { keep }, rejections: [Banned] } };
+    const api = expose(app, { ...anybody, actors, onError: () => undefined });
+    expect(await callerOf(api.fetch).post('room/a/keep')).toEqual([500, failed]);
+  });
+
   test('a caller without an id, and a logger that fails, give 500', async () => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => {});
     const broken = exposeApp(app, { identify: () => ({ id: '' }), onError: () => Promise.reject('full') });
@@ -358,4 +369,14 @@ describe('Prefer: wait', () => {
 test('a method that the opened actors lack is found at the start', () => {
   const actors = { room: { allow, methods: { psot: true } } };
   expect(() => Reflect.apply(expose, undefined, [app, { ...anybody, actors }])).toThrow('no method "psot"');
+});
+
+test('a new method gets 503 while the process that runs the actors lacks it', async () => {
+  const later = defineDurableActor({ state: {}, methods: { added: () => 1 } });
+  await using room = await DurableActors.open(app.cluster, 'room', later);
+  const api = expose(
+    { actors: { room } },
+    { ...anybody, actors: { room: { allow, methods: { added: true } } } },
+  );
+  expect(await callerOf(api.fetch).post('room/a/added')).toMatchObject(problem(503, 'ERR_UPGRADE_PENDING'));
 });

@@ -35,3 +35,47 @@ test('after 25 s of silence, the client asks again, for a stream of two seconds'
   await vi.advanceTimersByTimeAsync(100);
   expect(vi.getTimerCount()).toBe(0);
 });
+
+/** Each stream gets the next of these texts at once, and then stays open. */
+function streamsWith(...texts: string[]) {
+  const bodies: unknown[] = [];
+  const fetch = async (request: Request) => {
+    bodies.push(await request.json());
+    const start = (body: ReadableStreamDefaultController) =>
+      body.enqueue(Buffer.from(texts.shift() ?? ':\n\n'));
+    return new Response(new ReadableStream({ start }), { headers: { 'content-type': 'text/event-stream' } });
+  };
+  return { bodies, client: connect<Api>('http://app.test', { fetch }) };
+}
+const viewOf = (id: string) => `event: view\ndata: {"topic":"room/${id}","view":1}\n\n`;
+
+test('a view that no new stream confirms within 5 s is not live, however often the page reconnects', async () => {
+  const { client, bodies } = streamsWith(viewOf('a') + viewOf('b'), viewOf('a'), viewOf('a'));
+  const stores = ['a', 'b'].map((id) => client.room.watch(id));
+  const leaves = stores.map((store) => store.subscribe(vi.fn()));
+  const statusesAfter = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    const statuses = stores.map((store) => store.getSnapshot().status);
+    client.$reconnect();
+    return statuses;
+  };
+  expect(await statusesAfter(1_000)).toEqual(['live', 'live']);
+  expect(await statusesAfter(4_000)).toEqual(['live', 'live']);
+  expect(await statusesAfter(1_100)).toEqual(['live', 'connecting']);
+  await vi.advanceTimersByTimeAsync(100);
+  expect(bodies.at(-1)).toEqual({ topics: ['room/b', 'room/a'] });
+  for (const leave of leaves) leave();
+  await vi.advanceTimersByTimeAsync(100);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+test('behind a proxy that passes on only a part of a view, the client keeps to short streams', async () => {
+  const part = `:\n\n${viewOf('a').slice(0, 20)}`;
+  const { client, bodies } = streamsWith(part, part);
+  const leave = client.room.watch('a').subscribe(vi.fn());
+  await vi.advanceTimersByTimeAsync(27_000);
+  client.$reconnect();
+  await vi.advanceTimersByTimeAsync(100);
+  expect(bodies).toMatchObject([{ topics: ['room/a'] }, { streamMs: 2_000 }, { streamMs: 2_000 }]);
+  leave();
+});

@@ -2,6 +2,7 @@
 /** The handler on real sockets: its mounts, clients that leave or stall, and random requests. */
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
+import * as http2 from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { systemClock } from '@quorate/core';
@@ -116,6 +117,27 @@ test('a client that leaves aborts the signal of its request, and holds no watch'
   for (const socket of sockets) socket.destroy();
   await Promise.all(served);
   expect([watches.mock.calls, errors]).toEqual([[], []]);
+});
+
+test('over HTTP/2, a stream that the client cancels ends its watch', async () => {
+  const { api } = exposeApp(app);
+  const served: Promise<void>[] = [];
+  const server = http2.createServer((...given) => served.push(Reflect.apply(api.listener, undefined, given)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const session = http2.connect(`http://127.0.0.1:${Object(server.address()).port}`);
+  onTestFinished(() => session.close(() => server.close()));
+  const watches = vi.spyOn(rooms, 'watch');
+  const headers = {
+    ':method': 'POST',
+    ':path': '/api/watch',
+    'content-type': 'application/json',
+    user: 'ada',
+  };
+  const stream = session.request(headers).end('{"topics":["room/http2"]}').resume();
+  await expect.poll(() => watches.mock.calls.length, soon).toBe(1);
+  stream.close(http2.constants.NGHTTP2_CANCEL);
+  await expect.poll(() => watches.mock.calls[0]?.[1]?.signal?.aborted, soon).toBe(true);
+  await Promise.all(served);
 });
 
 test('a client that stops reading costs bounded memory, and loses its connection after a minute', async () => {

@@ -42,6 +42,11 @@ test.each([
   expect(() => exposeUntyped(options)).toThrow(expect.objectContaining(error));
 });
 
+test('a wrapper around open is checked too', () => {
+  const wrapper = { close: quorate.close, open: () => quorate.open() };
+  expect(() => exposeUntyped(ofRoom({ methods: { psot: true } }), wrapper)).toThrow('no method "psot"');
+});
+
 test('a promise is no app', () => {
   expect(() => exposeUntyped({}, Promise.resolve({}))).toThrow('the result of embed');
 });

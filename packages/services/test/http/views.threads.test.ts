@@ -134,6 +134,7 @@ test.each<[string, (kept: Kept) => unknown]>([
   ['changes a Map', ({ map }) => map.delete(1)],
   ['changes a Set in it', ({ map }) => map.get(1)?.add(2)],
   ['is async', async () => 1],
+  ['has promises inside', () => [1, 2].map(() => Promise.reject(new Error('a secret')))],
   ['is async, and rejects', () => Promise.reject(new Error('a secret'))],
 ])('a view that %s gives 500', async (_, view) => {
   await rooms.at('shared').keep({ list: [2, 1], map: new Map([[1, new Set([1])]]) });
