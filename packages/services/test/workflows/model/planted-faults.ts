@@ -98,7 +98,8 @@ export const plantedFaults: Record<string, PlantedFault> = {
       ),
   },
   'an inner scope is not stopped': {
-    finding: /closed scope|stopped scope|its scope|unless it was stopped|after a stop|is undone|each run ends/,
+    finding:
+      /closed scope|stopped scope|its scope|unless it was stopped|after a stop|is undone|each run ends/,
     plant: () =>
       replace(
         Scope.prototype,
