@@ -85,7 +85,7 @@ test('twice a minute, each search of a poll begins at the start', async () => {
   expect(starts.length).toBeGreaterThan(100);
 });
 
-test('a load takes few messages of an actor whose last round has reached few, until a round reaches all', async () => {
+test('a load takes twice as many messages of an actor as its last round has reached, until it has caught up', async () => {
   const found = { number: 1, retryMs: null };
   const limits: number[] = [];
   const load = async ({ wanted }: RowRequest) => {
@@ -97,10 +97,14 @@ test('a load takes few messages of an actor whose last round has reached few, un
     time: { now: () => ({}) },
     backlogs: {},
   } as unknown as LoaderParts);
-  for (const reached of [100, 1, 0, 16, 0]) {
+  for (const reached of [100, 1, 0, 2, 4, 5, 0]) {
     const [view] = await loader.read([{ id: 'hub', mail: found }], 500);
-    for (const loaded of view.ready) loaded.mail = { count: limits.at(-1) ?? 0, hasMore: true, found };
+    for (const loaded of view.ready)
+      loaded.mail =
+        reached === 5
+          ? { count: 5, hasMore: false, found }
+          : { count: limits.at(-1) ?? 0, hasMore: true, found };
     loader.noteReached(view, new Map([['hub', reached]]));
   }
-  expect(limits).toEqual([256, 200, 16, 16, 256]);
+  expect(limits).toEqual([256, 200, 2, 2, 4, 8, 256]);
 });

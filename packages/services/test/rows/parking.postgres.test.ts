@@ -1,7 +1,7 @@
-/** One receiver with many senders. Most tests call the routines directly, with times of their own. */
+/** Receivers with many senders. Most tests call the routines directly, with times of their own. */
 import { readFileSync } from 'node:fs';
 import { schemaScriptFor } from '@quorate/consensus/internal';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parkedDueMin } from '../../../consensus/src/store/rows/sql/parking.ts';
 import { startClerks } from './clerks.ts';
 import { onRows, patient, type RealPostgres, Site, times, until } from './site.ts';
@@ -31,13 +31,24 @@ function newLanes(schema = 'direct') {
   return {
     kind,
     /** One commit, in which each message has a new sender. */
-    async send(toId: string, count: number, more: object = {}): Promise<void> {
-      const sent = Array.from({ length: count }, () => {
+    async send(toIds: readonly string[], count: number, more = (_at: number): object => ({})): Promise<void> {
+      const sent = Array.from({ length: count }, (_, at) => {
         const lane = `${++senders}`.padStart(32, '0');
-        return { to: 'name', toId, lane, body: [0, 1], ...more };
+        return { to: 'name', toId: toIds[at % toIds.length], lane, body: [0, 1], ...more(at) };
       });
       const text = `SELECT ${schema}.actor_mail_1(0, '[]', $1, $2, 'x', $3)`;
       await first(text, { name: kind }, JSON.stringify(sent), startMs);
+    },
+    /** One commit that handles the first messages, or gives them an error. */
+    async serve(count: number, more: object = {}): Promise<void> {
+      const text = `SELECT ARRAY(SELECT first::int FROM ${lanes} ORDER BY retry, first LIMIT ${count})`;
+      const taken = (await first(text)).map((number: number) => ({ number, ...more }));
+      await first(
+        `SELECT ${schema}.actor_mail_1($1, $2, '{}', '[]', 'x', $3)`,
+        kind,
+        JSON.stringify(taken),
+        startMs,
+      );
     },
     /** @returns how many lanes it has written, and the number from which each receiver is to be served */
     async poll(afterMs: number, fromMs = 1) {
@@ -51,66 +62,84 @@ function newLanes(schema = 'direct') {
     },
     startOf: (id: string) => first(`SELECT min(first)::int FROM ${lanes} AND id = $1`, id),
     change: (fields: string) => first(`UPDATE ${lanes.replace('WHERE', `SET ${fields} WHERE`)}`),
-    /** As if an instance had served them. */
+    /** As if a commit had served them, and skipped the next. */
     deleteAwake: () => first(`DELETE FROM ${lanes} AND due < ${parkedDueMin}`),
   };
 }
 
-/** How many lanes the polls write in the 15 s after `afterMs`. */
+/** How many lanes the polls write in the 10 s after `afterMs`. */
 async function claimsOf(lanes: ReturnType<typeof newLanes>, afterMs: number): Promise<number> {
   let claims = 0;
-  for (let ms = afterMs; ms < afterMs + 15_000; ms += 500) claims += (await lanes.poll(ms)).written;
+  for (let ms = afterMs; ms < afterMs + 10_000; ms += 500) claims += (await lanes.poll(ms)).written;
   return claims;
 }
 
-test('the claims of waiting lanes do not grow with the number of senders', async () => {
-  const claims = [];
-  for (const senders of [300, 3_000]) {
+const hub = ['hub'];
+
+describe.each([
+  ['ready lanes', () => ({})],
+  ['lanes whose retry is due', () => ({ retry: startMs, attempts: 1 })],
+])('%s', (_, more) => {
+  test.each([1, 15, 100])('to %i receivers are claimed no more often if they are many', async (count) => {
+    const ids = Array.from({ length: count }, (_, at) => `hub${at}`);
     const lanes = newLanes();
-    for (let sent = 0; sent < senders; sent += 100) await lanes.send('hub', 100);
+    for (let sent = 0; sent < 1_500; sent += 100) await lanes.send(ids, 100, more);
     await claimsOf(lanes, 0);
-    claims.push(await claimsOf(lanes, 15_000));
-  }
-  expect(claims[1]).toBeLessThan(1.5 * Number(claims[0]));
+    // One lane of each receiver is claimed every 2 s.
+    expect(await claimsOf(lanes, 10_000)).toBe(5 * count);
+  });
+
+  test('are found when a claim expires, however many of them were served', async () => {
+    const lanes = newLanes();
+    await lanes.send(hub, 10, more);
+    await lanes.poll(0);
+    for (const [at, count] of [1, 3, 5].entries()) {
+      await lanes.serve(count);
+      expect((await lanes.poll(2_000 * (at + 1))).written).toBe(1);
+    }
+  });
+
+  test('that are all parked are found by a search from the start', async () => {
+    const lanes = newLanes();
+    await lanes.send(['hub', 'port'], 200, more);
+    await lanes.poll(0);
+    await lanes.deleteAwake();
+    expect((await lanes.poll(60_000)).written).toBe(0);
+    expect(Object.keys((await lanes.poll(60_000, 0)).starts).sort()).toEqual(['hub', 'port']);
+  });
 });
 
 test('the claims of waiting lanes level off while further senders keep coming', async () => {
   const lanes = newLanes();
   const claims = [];
-  for (let ms = 0; ms < 50_000; ms += 500) {
-    await lanes.send('hub', 20);
+  for (let ms = 0; ms < 20_000; ms += 500) {
+    await lanes.send(hub, 20);
     claims.push((await lanes.poll(ms)).written);
   }
-  expect(claims.slice(-20).reduce((sum, count) => sum + count) / 20).toBeLessThan(80);
+  expect(Math.max(...claims)).toBeLessThanOrEqual(3);
 });
 
-test('of the many lanes of one commit, polls claim only two, which tell where all begin', async () => {
+test('of the many lanes of one commit, polls claim only the first of each receiver', async () => {
   const lanes = newLanes();
-  await lanes.send('hub', 1_000);
-  expect(await lanes.poll(0)).toEqual({ written: 2, starts: { hub: await lanes.startOf('hub') } });
-});
-
-test('a search from the start finds every receiver that has only parked lanes', async () => {
-  const lanes = newLanes();
-  for (const id of ['hub', 'port']) await lanes.send(id, 300);
-  await lanes.deleteAwake();
-  expect(await lanes.poll(60_000)).toEqual({ written: 0, starts: {} });
+  await lanes.send(['hub', 'port'], 1_000);
   const starts = { hub: await lanes.startOf('hub'), port: await lanes.startOf('port') };
-  expect(await lanes.poll(60_000, 0)).toEqual({ written: 2, starts });
+  expect(await lanes.poll(0)).toEqual({ written: 2, starts });
 });
 
-test.each([
-  ['of up to 200 senders', 200, {}],
-  ['that wait for a retry', 250, { retry: startMs, attempts: 1 }],
-])('lanes %s are claimed again when their claims have expired', async (_, count, more) => {
+test('a lane that waits for its retry holds up no other', async () => {
   const lanes = newLanes();
-  await lanes.send('hub', count, more);
-  expect([(await lanes.poll(0)).written, (await lanes.poll(30_000)).written]).toEqual([count, count]);
+  const [stuck, error] = [{ lane: '1'.padStart(32, '0') }, { error: [0, 1], retry: startMs + 60_000 }];
+  await lanes.send(hub, 2);
+  await lanes.serve(1, error);
+  expect((await lanes.poll(2_000)).written).toBe(1);
+  await lanes.serve(1);
+  await lanes.send(hub, 3, (at) => (at === 0 ? stuck : {}));
+  expect((await lanes.poll(2_000)).written).toBe(1);
 });
 
 test('the health sees parked lanes that nobody serves', async () => {
   const lanes = newLanes();
-  await lanes.send('hub', 1_000);
+  await lanes.send(hub, 1_000);
   await claimsOf(lanes, 0);
   const oldest = await first('SELECT direct.actor_oldest_1($1, $2, 1)', lanes.kind, startMs + 60_000);
   expect(oldest.message).toMatchObject({ toId: btoa('hub') });
@@ -120,7 +149,7 @@ test('the routines of an earlier release claim parked lanes at once', async () =
   const dump = readFileSync(new URL('./format-2.sql', import.meta.url), 'utf8');
   await server.sql('SET ROLE shop', dump.replaceAll('quorate', 'earlier'));
   const lanes = newLanes('earlier');
-  await lanes.send('hub', 3);
+  await lanes.send(hub, 3);
   await lanes.change(`due = ${parkedDueMin}`);
   expect((await lanes.poll(0)).written).toBe(3);
 });

@@ -44,13 +44,13 @@ type Item = readonly [Need, RowRequest['wanted'][number]];
 
 /** A proposer runs no more messages in one entry. */
 const mailPerLoad = 1_024;
-const mailPerActor = { min: 2, behind: 16, max: 256 };
+const mailPerActor = { min: 2, max: 256 };
 const [missesMax, behindMax] = [4_096, 4_096];
 
 export class Loader {
   /** Calls and wakes have their own, or the rounds of one would undo what those of the other have found. */
   readonly #misses = { calls: new Map<string, Misses>(), wakes: new Map<string, Misses>() };
-  /** How many messages to load for the actors whose last round has not reached all that it had loaded. */
+  /** How many messages to load for the actors that have fallen behind, until they have caught up. */
   readonly #behind = new Map<string, number>();
   readonly #parts: LoaderParts;
   #defaults = new Defaults();
@@ -134,13 +134,14 @@ export class Loader {
     }
   }
 
-  /** A round ends at its first slow turn, so it would load the backlog of a slow actor again for each message. */
+  /** A round ends at its first slow turn, or when its time is up, and whatever it has not reached is loaded again. */
   noteReached({ ready }: View, reached: ReadonlyMap<string, number>): void {
     if (this.#behind.size > behindMax) this.#behind.clear();
     for (const { id, mail } of ready) {
       const count = reached.get(id) ?? 0;
       if (mail === undefined) continue;
-      if (count < mail.count) this.#behind.set(id, Math.max(mailPerActor.behind, 2 * count));
+      const isBehind = count < mail.count || (mail.hasMore && this.#behind.has(id));
+      if (isBehind) this.#behind.set(id, Math.max(mailPerActor.min, 2 * count));
       else this.#behind.delete(id);
     }
   }

@@ -1,11 +1,12 @@
 /** The routines for messages. The sender's commit inserts a message and the receiver's deletes it, so there are no couriers. */
 import { bytesAt, claimMs, hint, indexStart, isLate, laneWaitMsMax, s } from './dialect.ts';
-import { awakeLanes, parkedDueOf } from './parking.ts';
+import { parkedDueOf, wakeFirst } from './parking.ts';
 
 const taken = `jsonb_to_recordset(taken) x (number bigint, retry bigint, error jsonb),
       LATERAL (SELECT ctid FROM ${s}.actor_messages o WHERE o.kind = k AND o.number = x.number LIMIT 1) place`;
 const sent = `jsonb_to_recordset(sent) x ("to" text, "toId" bytea, lane uuid, body jsonb, sender bytea, trace text,
       "isClaimed" boolean, mark text, attempts int, retry bigint, error jsonb)`;
+const lines = 'SELECT * FROM jsonb_to_recordset(lines) x (kind int, id bytea, retry bigint, first bigint)';
 const mailBytesMax = 2 ** 20;
 
 /** The first lanes of the actor `receiver` of the kind `own_kind`. The condition has to bound their `retry`. */
@@ -85,7 +86,7 @@ END $$;
 -- the receivers of the former and the senders of the latter. "kinds" has the number of each name that is sent to.
 CREATE FUNCTION ${s}.actor_mail_1(k int, taken jsonb, kinds jsonb, sent jsonb, bytes bytea, t bigint) RETURNS void LANGUAGE plpgsql AS $$
 #variable_conflict use_variable
-DECLARE served uuid[];
+DECLARE served uuid[]; lines jsonb;
 BEGIN
   -- A sender and its receiver can wait for each other at their lane. One statement locks all lanes in order, against deadlocks.
   WITH handled AS (DELETE FROM ${s}.actor_messages m USING ${taken}
@@ -106,24 +107,30 @@ BEGIN
         sum(size) AS size, sum(count) AS count, min(due) AS due, (array_agg(id) FILTER (WHERE id IS NOT NULL))[1] AS id,
         CASE WHEN min(mark) = max(mark) THEN nullif(min(mark), '') END AS mark
       FROM parts GROUP BY kind, lane),
-    -- Many lanes to one receiver are parked at once, except for the last, and the first, whose claim says where they begin.
+    -- Of the new lanes to one receiver, all but the first are parked at once.
     summed AS (INSERT INTO ${s}.actor_lanes AS l
       SELECT first, last, coalesce(retry, 0), size, count, kind, lane,
-        coalesce(retry, CASE WHEN count(*) OVER receiver > ${awakeLanes} AND first > min(first) OVER receiver
-          AND first < max(first) OVER receiver THEN ${parkedDueOf('id')} ELSE due END), id, mark
+        coalesce(retry, CASE WHEN first > min(first) OVER receiver THEN ${parkedDueOf('id')} ELSE due END), id, mark
       FROM sums WINDOW receiver AS (PARTITION BY kind, id) ORDER BY kind, lane
       ON CONFLICT (kind, lane) DO UPDATE SET count = l.count + excluded.count, bytes = l.bytes + excluded.bytes,
         last = CASE WHEN excluded.first BETWEEN 1 AND l.last THEN ${s}.actor_reject_number_1() ELSE greatest(l.last, excluded.last) END)
-  SELECT ARRAY(SELECT lane FROM handled UNION SELECT lane FROM failed) INTO served;
+  SELECT ARRAY(SELECT lane FROM handled UNION SELECT lane FROM failed), (SELECT jsonb_agg(line) FROM (
+      SELECT kind, id, 0 AS retry, min(first) AS first FROM sums WHERE id IS NOT NULL GROUP BY kind, id HAVING count(*) > 1) line)
+    INTO served, lines;
+  -- That first lane may have existed before, and wait for a retry.
+  IF lines IS NOT NULL THEN ${wakeFirst(lines, 't')}; END IF;
   IF served = '{}' THEN RETURN; END IF;
 
   -- This statement also sees the messages of a sender for which the previous one has waited.
   WITH lanes AS MATERIALIZED (SELECT l.* FROM unnest(served) u (lane),
-      LATERAL (SELECT ctid AS place, count FROM ${s}.actor_lanes o WHERE o.kind = k AND o.lane = u.lane LIMIT 1) l),
-    emptied AS (DELETE FROM ${s}.actor_lanes WHERE ctid = ANY (ARRAY(SELECT place FROM lanes WHERE count = 0)))
-  UPDATE ${s}.actor_lanes l SET claimer = NULL, (first, retry, due) = (
-      SELECT m.number, coalesce(m.retry, 0), coalesce(m.retry, t + ${claimMs}) ${messagesOf('l')} LIMIT 1)
-    WHERE ctid = ANY (ARRAY(SELECT place FROM lanes WHERE count > 0));
+      LATERAL (SELECT ctid AS place, count, kind, id, retry, first FROM ${s}.actor_lanes o WHERE o.kind = k AND o.lane = u.lane LIMIT 1) l),
+    emptied AS (DELETE FROM ${s}.actor_lanes WHERE ctid = ANY (ARRAY(SELECT place FROM lanes WHERE count = 0))),
+    moved AS (UPDATE ${s}.actor_lanes l SET claimer = NULL, (first, retry, due) = (
+        SELECT m.number, coalesce(m.retry, 0), coalesce(m.retry, t + ${claimMs}) ${messagesOf('l')} LIMIT 1)
+      WHERE ctid = ANY (ARRAY(SELECT place FROM lanes WHERE count > 0)))
+  SELECT jsonb_agg(line) INTO lines
+    FROM (SELECT kind, id, min(retry) AS retry, min(first) AS first FROM lanes GROUP BY kind, id, retry = 0) line;
+  ${wakeFirst(lines, `t + ${claimMs}`)};
 END $$;`;
 
 /** The messages `m` of a lane, in order. With `lane =`, the primary key would have that order too, and could be chosen. */

@@ -9,7 +9,7 @@
  */
 import { claimMs, delayMs, giveHint, hint, isLate, laneWaitMsMax, s } from './dialect.ts';
 import { lanesWhere } from './mail.ts';
-import { lastToPark, parkedDueMin, parkedDueOf, wakeParked } from './parking.ts';
+import { followsAnother, parkedDueMin, parkedDueOf, wakeParked } from './parking.ts';
 import { isLivePlace } from './turns.ts';
 
 /** An instance that yields leaves its expired claims to the others for this long, which covers the skew of their clocks. */
@@ -18,10 +18,8 @@ const yieldMs = 7_000;
 const marginMs = 10_000;
 const [wakesMax, keysMax, keyBytesMax] = [256, 1_024, 16 * 2 ** 20];
 
-/** The further lanes of a receiver are rarely claimed anyway. */
-const markedLanesMax = 64;
-/** A poll that keeps up, and claims no more lanes of a receiver, saves the search for those that it could park. */
-const fewLanes = 50;
+/** The further lanes of a receiver are parked, or will be by their next claim. */
+const markedLanesMax = 4;
 
 const wakesThat = (areClaimed: boolean) => `FROM ${s}.actor_wakes
       WHERE kind = own_kind AND (claimer IS NOT NULL) = ${areClaimed ? 'claimed' : 'unclaimed'}`;
@@ -48,8 +46,9 @@ const claim = (cursors: string) => `wakes := CASE WHEN ${cursors}."wakesFromMs" 
 const markLanes = (condition: string) => `UPDATE ${s}.actor_lanes
         SET due = now_ms, claimer = shed.mark
         WHERE ctid = ANY (ARRAY(
-          SELECT ctid ${lanesWhere(condition, markedLanesMax)}
-          FOR UPDATE SKIP LOCKED))`;
+          SELECT ctid
+          FROM (SELECT ctid, due ${lanesWhere(condition, markedLanesMax)} FOR UPDATE SKIP LOCKED) lanes
+          WHERE due < ${parkedDueMin}))`;
 
 export const polls = `
 -- Claims wakes by postponing them. One that a restore has written lacks "since" until then.
@@ -102,8 +101,8 @@ BEGIN
     'nextMs', CASE WHEN coalesce(fresh_end, expired_end) IS NOT NULL THEN now_ms ELSE next_ms END);
 END $$;
 
--- One claim makes an instance serve all lanes of a receiver, from the claimed ones on. Its further lanes are postponed for
--- longer or parked, or the backlog of one actor would fill every poll.
+-- One claim makes an instance serve all lanes of a receiver, from the claimed ones on. Its further lanes are parked, or
+-- the backlogs of a few actors would fill every poll.
 CREATE FUNCTION ${s}.actor_claim_lanes_1(k int, me text, t bigint, low bigint, yields boolean)
 RETURNS json LANGUAGE plpgsql AS $$
 DECLARE
@@ -131,24 +130,27 @@ BEGIN
       ${someByDue});
   END IF;
   IF places <> '{}' THEN
-    WITH receivers AS (
-      SELECT id, array_agg(ctid ORDER BY first) AS lanes, json_build_object(
-        'number', min(first) FILTER (WHERE retry = 0),
-        'retryMs', min(retry) FILTER (WHERE retry > 0)) AS lowest,
-        min(first) FILTER (WHERE retry = 0) AS lowest_ready
+    WITH claimed AS MATERIALIZED (
+      SELECT ctid AS place, id, retry, first, claimer IS NOT NULL AS was_claimed,
+        row_number() OVER (PARTITION BY id, retry = 0 ORDER BY retry, first) AS rank
       FROM ${s}.actor_lanes
-      WHERE ctid = ANY (places)
-      GROUP BY id),
-    crowds AS MATERIALIZED (
-      SELECT lanes, CASE WHEN due_end IS NOT NULL OR cardinality(lanes) > ${fewLanes}
-        THEN ${lastToPark('receivers.id', 'lowest_ready')} END AS last_parked
-      FROM receivers),
+      WHERE ctid = ANY (places)),
+    -- A poll that keeps up saves the search for earlier lanes.
+    judged AS MATERIALIZED (
+      SELECT place, retry <= now_ms AND CASE WHEN rank > 1 THEN true
+        WHEN was_claimed OR due_end IS NOT NULL THEN ${followsAnother('claimed')} END AS parks
+      FROM claimed),
     postponed AS (
       UPDATE ${s}.actor_lanes stored
-      SET claimer = me, due = CASE WHEN retry = 0 AND first <= last_parked THEN ${parkedDueOf('id')}
-        ELSE now_ms + ${claimMs} + 100 * (ranked.rank - 1) END
-      FROM crowds, unnest(crowds.lanes) WITH ORDINALITY ranked (place, rank)
-      WHERE stored.ctid = ranked.place)
+      SET claimer = me, due = CASE WHEN parks THEN ${parkedDueOf('id')} ELSE now_ms + ${claimMs} END
+      FROM judged
+      WHERE stored.ctid = judged.place),
+    receivers AS (
+      SELECT id, json_build_object(
+        'number', min(first) FILTER (WHERE retry = 0),
+        'retryMs', min(retry) FILTER (WHERE retry > 0)) AS lowest
+      FROM claimed
+      GROUP BY id)
     SELECT array_agg(encode(id, 'base64')), array_agg(lowest)
     INTO ids, cursors
     FROM receivers;
