@@ -46,7 +46,8 @@ function tablesOf(clock: BusyClock, takesLimits: boolean) {
   };
   const noLanes = (fromMs: number | null) =>
     fromMs === null ? null : { ids: [], found: [], fromMs, nextMs: null };
-  const rows: Pick<ActorRows, 'committedTimes' | 'load' | 'commit' | 'poll'> = {
+  const rows: Pick<ActorRows, 'committedTimes' | 'load' | 'newVersion' | 'commit' | 'poll'> = {
+    newVersion: () => 1,
     committedTimes: [],
     async load({ wanted }) {
       if (wanted[0]?.spans !== undefined) counts.waits++;

@@ -41,7 +41,7 @@ async function commitOf({ isWoken = false, committedAtMs = 1_000 }): Promise<Row
     clock: systemClock,
     stamp: () => ({ ms, isAgreed: true }),
     warn: expect.unreachable,
-    rows: { committedTimes: [], commit },
+    rows: { committedTimes: [], newVersion: () => 1, commit },
   } as unknown as RowHost;
   const time = new AgreedTime(host);
   const runner = new RoundRunner({
