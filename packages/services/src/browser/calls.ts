@@ -68,8 +68,8 @@ export function callsOf(base: string, options: ConnectOptions) {
   function call(topic: string, method: string, input: unknown, limits: RequestOptions): Promise<unknown> {
     // Pages without HTTPS lack `randomUUID`.
     const given = limits.idempotencyKey ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
-    // A header carries only printable ASCII, and loses the spaces at its ends.
-    const key = String(given).replace(/[^ -~]+|^ | $/g, encodeURIComponent);
+    // A header carries only printable ASCII, and loses its outer spaces and quotes. No two keys may become the same.
+    const key = String(given).replace(/[^ -~]+|^[ "]| $|%(?=[\dA-F]{2})/g, encodeURIComponent);
     const url = `${base}/${topic}/${encodeURIComponent(method)}`;
     const turn = lastCalls.get(topic);
     const result = repeat({ url, body: JSON.stringify(input) ?? '', key }, limits, turn);

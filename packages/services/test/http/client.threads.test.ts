@@ -110,6 +110,14 @@ describe('calls', () => {
     expect(await Promise.all(results)).toEqual([1, 2, 2, 3]);
   });
 
+  test('different keys stay different in the header', async () => {
+    const { client } = clientOf();
+    const results = ['é', '%C3%A9', '%25C3%25A9', 'k', '"k"', '%22k"'].map((idempotencyKey) =>
+      client.room.at('escapes', { idempotencyKey }).post('a'),
+    );
+    expect(await Promise.all(results)).toEqual([1, 2, 3, 4, 5, 6]);
+  });
+
   test('what cannot work fails at once, and probes are no requests', async () => {
     const { client, requests } = clientOf();
     for (const id of ['team/../ada', '', '.', '..']) {
