@@ -5,6 +5,7 @@ import { Cluster } from '@quorate/consensus';
 import { Database } from '@quorate/consensus/sql';
 import { DurableActors, Files, Jobs, Kv, Locks, Workflows, workflowActorUrl } from '@quorate/services';
 import { commandKind } from '../../dist/format/message.js';
+import { servePages } from './pages.mjs';
 import room, { keptLines } from './room.mjs';
 import { leg, trip } from './trip.mjs';
 import visitor from './visitor.mjs';
@@ -70,8 +71,9 @@ export async function openLoad(
   const files = hasFiles ? await Files.open(cluster, leased) : undefined;
   const hosts = await DurableActors.open(cluster, 'hosts', visitor, { ...patient, jobs });
   const rooms = await DurableActors.open(cluster, 'rooms', room, patient);
-  const trips = await Workflows.open(cluster, 'trips', trip, leased);
+  const trips = await Workflows.open(cluster, 'trips', trip, { ...leased, eager: true });
   await Workflows.open(cluster, 'legs', leg, leased);
+  const openPage = await servePages(rooms, trips, patient);
   const db = await Database.open(cluster, 'notes', patient);
   await db.run('create table if not exists notes (id integer primary key, note text)', [], patient);
   await db.run('create table if not exists archive (content blob)', [], patient);
@@ -170,6 +172,7 @@ export async function openLoad(
       await all(10, (at) => postTwice(`${process.pid}/${id}/${at}`));
       assert.ok((await rooms.at('lobby', patient).count()) <= keptLines);
     },
+    pages: (id) => all(3, (at) => openPage(`${process.pid}-${id}-${at}`, `${id}`)),
     actors: (id) => all(5, (at) => visit(`${id}/${at}`)),
     /** A later round ends each run and another removes it, so a run that a fault has lost is not started again. */
     async workflows(id) {
