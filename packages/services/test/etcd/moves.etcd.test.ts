@@ -117,3 +117,15 @@ test.each([
   });
   expect(await server.keysUnder(`${etcd.prefix}/`)).toEqual([]);
 });
+
+test('a backup whose AvailableKv has no keys moves in, as every backup of members with addresses has one', async () => {
+  const [etcd, folder] = [server.newPrefix(), newFolder()];
+  await using embedded = await Cluster.start({ nodes: 1, storage: 'memory' });
+  await AvailableKv.open(embedded, patient);
+  await (await Kv.open(embedded, patient)).put('a', 1, patient);
+  await embedded.backup(folder);
+
+  await Cluster.restore(folder, { etcd });
+  await using moved = await Cluster.start({ storage: { etcd } });
+  expect(await (await Kv.open(moved, patient)).get('a', patient)).toMatchObject({ value: 1 });
+});

@@ -12,7 +12,13 @@ import { checkStoreOptions, placeOf } from '../../../platform/stores/store-optio
 import { fillPrefix } from '../../../store/move/fill-prefix.ts';
 import { type Content, checkedChunks, pathOf, verifyContent } from '../../app/content.ts';
 import { countFromOf } from '../../maintenance/backup/count-from.ts';
-import { contentsOf, type Manifest, readManifest, summaryOf } from '../../maintenance/backup/manifest.ts';
+import {
+  type BackupMemory,
+  contentsOf,
+  type Manifest,
+  readManifest,
+  summaryOf,
+} from '../../maintenance/backup/manifest.ts';
 import {
   checkPath,
   checkProgressListener,
@@ -98,10 +104,15 @@ export async function restoreToStore(
   return { ...summary, ...(await restoreAsRows({ ...filling, ...database, advance }, groups)) };
 }
 
+/** Members with addresses always run the actor of `AvailableKv`. Without keys, it saves only the number of its format. */
+function hasData({ name, sizeBytes }: BackupMemory): boolean {
+  return name !== 'quorate-available' || sizeBytes > 1;
+}
+
 /** @throws CodedError ERR_OPTION_INVALID, ERR_FOREIGN_DATA */
 function requireFitForStore({ groups, files, memories }: Manifest): void {
   for (const { epoch } of groups) requireKnownLevel(epoch.level);
-  const [actor] = [...files.map(({ path }) => path.split('/')[0]), ...memories.map(({ name }) => name)];
+  const actor = files[0]?.path.split('/')[0] ?? memories.find(hasData)?.name;
   if (actor !== undefined) {
     const reason = `this one has data of ${actor}, which is outside the log and would be lost`;
     throw notOnEtcd('a backup with Files, AvailableKv or other data of service actors', reason);
