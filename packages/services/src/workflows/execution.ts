@@ -51,7 +51,7 @@ export class Execution implements ProgramHost {
     );
     this.#drain = drain;
     if (run.version > code.version && !run.isForced && run.cancelled !== 'early')
-      this.mismatch = `the run has version ${run.version}, and this code has only version ${code.version}`;
+      this.mismatch = `the run has version ${run.version}, and this code has only version ${code.version}, so it needs a worker with version ${run.version} or later`;
   }
 
   get isReplaying(): boolean {

@@ -23,7 +23,7 @@ test("a run has its starter's version, and that of its first worker if the start
     expect([await runs.at('old').result(), await runs.at('standIn').result()]).toEqual([1, 2]);
     await shop.until(() => runs.get('new'), {
       status: 'stuck',
-      problem: expect.stringContaining('version 3'),
+      problem: expect.stringMatching(/^the run has version 3, .* needs a worker with version 3 or later$/),
     });
     await shop.open(release(3));
     expect(await runs.at('new').result()).toBe(3);
