@@ -170,3 +170,38 @@ test('an actor and a schedule start runs', async () => {
     { cart },
   );
 });
+
+test('version 3 takes back a change, and heals the runs that a return to version 1 has left stuck', () =>
+  simulate(async (cluster) => {
+    const charged: string[] = [];
+    const charge = (_: unknown, cents: number, currency = 'cents') =>
+      void charged.push(`${cents} ${currency}`);
+    const release = (version: number) =>
+      defineWorkflow({
+        version,
+        steps: { charge },
+        async run(flow, cents: number) {
+          const { steps } = flow;
+          await (flow.version === 2 ? steps.charge(cents, 'EUR') : steps.charge(cents));
+          await flow.waitFor('shipped');
+        },
+      });
+    const deploy = (version: number) => Workflows.open(cluster, 'order', release(version));
+
+    const second = await deploy(2);
+    await second.at('a').start(5);
+    await cluster.sleep(1_000);
+    await second.close();
+
+    const first = await deploy(1);
+    await first.at('a').notify('shipped');
+    await cluster.sleep(5_000);
+    expect(await first.get('a')).toMatchObject({ status: 'stuck' });
+    await first.close();
+
+    const third = await deploy(3);
+    await third.at('a').result();
+    await third.at('b').start(7);
+    await cluster.sleep(1_000);
+    expect(charged).toEqual(['5 EUR', '7 cents']);
+  }));
