@@ -62,6 +62,7 @@ function newLanes(schema = 'direct') {
     },
     startOf: (id: string) => first(`SELECT min(first)::int FROM ${lanes} AND id = $1`, id),
     change: (fields: string) => first(`UPDATE ${lanes.replace('WHERE', `SET ${fields} WHERE`)}`),
+    parked: () => first(`SELECT count(*)::int FROM ${lanes} AND due >= ${parkedDueMin}`),
     /** As if a commit had served them, and skipped the next. */
     deleteAwake: () => first(`DELETE FROM ${lanes} AND due < ${parkedDueMin}`),
   };
@@ -107,6 +108,16 @@ describe.each([
     expect((await lanes.poll(60_000)).written).toBe(0);
     expect(Object.keys((await lanes.poll(60_000, 0)).starts).sort()).toEqual(['hub', 'port']);
   });
+});
+
+test('a search from the start wakes a bounded number of receivers, and later ones wake the others', async () => {
+  const lanes = newLanes();
+  const ids = Array.from({ length: 1_500 }, (_, at) => `hub${at}`);
+  await lanes.send(ids, 2 * ids.length);
+  await lanes.deleteAwake();
+  expect((await lanes.poll(0, 0)).written).toBeLessThanOrEqual(1_024);
+  for (let at = 1; at <= 20 && (await lanes.parked()) > 0; at++) await lanes.poll(30_000 * at, 0);
+  expect(await lanes.parked()).toBe(0);
 });
 
 test('the claims of waiting lanes level off while further senders keep coming', async () => {

@@ -55,18 +55,29 @@ export function wakeFirst(lines: string, due: string): string {
           FOR UPDATE SKIP LOCKED) locked))`;
 }
 
+/** The whole poll waits for this search, and with it the calls of its instance. */
+const searchedReceiversMax = 1_024;
+
+/** It begins at a receiver that depends on the time, and wraps around, so each has its chance if there are too many. */
 export const wakeParked = `DECLARE
       receiver bytea;
-      parked_due bigint := ${parkedDueMin - 1};
+      origin bigint := ${parkedDueOf('int8send(now_ms)')};
+      parked_due bigint := origin;
+      last_due bigint := ${2 * parkedDueMin};
     BEGIN
-      LOOP
+      FOR step IN 1..${searchedReceiversMax} LOOP
         SELECT id, due
         INTO receiver, parked_due
         FROM ${s}.actor_lanes
-        WHERE kind = own_kind AND due > parked_due
+        WHERE kind = own_kind AND due > parked_due AND due <= last_due
         ORDER BY due
         LIMIT 1;
-        EXIT WHEN NOT FOUND;
+        IF NOT FOUND THEN
+          EXIT WHEN last_due = origin;
+          parked_due := ${parkedDueMin - 1};
+          last_due := origin;
+          CONTINUE;
+        END IF;
         ${wakeFirst('VALUES (own_kind, receiver, 0, 0), (own_kind, receiver, 1, 0)', 'now_ms')};
       END LOOP;
     END`;
