@@ -1,12 +1,16 @@
 /** Backlogs on the real routines. Triggers count what the polls and commits claim. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { DurableActors } from '@quorate/services';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { installForRole, onRows, patient, type RealPostgres, Site, times, until } from './site.ts';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { installForRole, onRows, open, patient, type RealPostgres, Site, times, until } from './site.ts';
 
 type Mills = DurableActors<
   { ground: number },
   {
     order(actor: unknown, name: string, count: number, ms: number): void;
+    supply(actor: unknown, to: string, count: number, ms: number, file?: string): void;
     grind(actor: unknown, ms: number): void;
   }
 >;
@@ -62,6 +66,28 @@ test('after one slow turn, a backlog is no longer recalled in the portions of a 
   await workedOff();
   const marked = "id IN (SELECT id FROM public.recovered_claims WHERE claimer LIKE 'shed%')";
   expect(await mostClaimed(marked)).toBeGreaterThan(32);
+});
+
+test('a slow message runs once, although the backlog of another sender has moved ahead of its lane', async () => {
+  await using site = new Site();
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-runs-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [file, postgres] = [join(folder, 'runs'), onRows(server, { schema: 'overtaken' })];
+  const { cluster } = await site.start(postgres, millModule, { stateMachines: { other: millModule } });
+  const senders = await open<Mills>(cluster, millModule, patient, 'other');
+  // After a handler of 6 ms, the thread hands over its steps. A slow turn that follows unsent ones would run again anyway.
+  for (const [sender, count, ms, runs] of [
+    ['ada', 1, 6, ''],
+    ['bob', 300, 0, ''],
+    ['bob', 1, 6, ''],
+    ['ada', 1, 120, file],
+    ['ada', 300, 0, ''],
+  ] as const)
+    await senders.at(sender, patient).supply('hub', count, ms, runs);
+  const { actors } = await site.app<Mills>(postgres, millModule);
+  await until(server, 'count(*) = 0 FROM overtaken.actor_lanes WHERE count > 0');
+  expect(await actors.get('hub', patient)).toEqual({ ground: 603 });
+  expect(readFileSync(file, 'utf8')).toBe('x');
 });
 
 test('a call that is aborted while it waits for a thread does not run', async () => {

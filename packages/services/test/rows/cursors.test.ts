@@ -104,7 +104,7 @@ test('a load takes twice as many messages of an actor as its last round has reac
         reached === 5
           ? { count: 5, hasMore: false, found }
           : { count: limits.at(-1) ?? 0, hasMore: true, found };
-    loader.noteReached(view, new Map([['hub', reached]]));
+    loader.noteReached(view, new Map([['hub', reached]]), []);
   }
   expect(limits).toEqual([256, 200, 2, 2, 4, 8, 256]);
 });

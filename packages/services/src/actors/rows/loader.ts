@@ -16,7 +16,9 @@ import type { AgreedTime } from './agreed-time.ts';
 import type { Backlogs } from './backlogs.ts';
 import { EntryFetcher, type FetcherParts, type Misses } from './entry-fetcher.ts';
 import { absent, type LastWritten } from './last-written.ts';
+import { earlierOf } from './mail-cursors.ts';
 import { actorOf, unpackAnswer, unpackMessage } from './row-format.ts';
+import { SlowMail } from './slow-mail.ts';
 import { type LoadedActor, View } from './view.ts';
 
 /** An actor, and perhaps one of its idempotency keys or its messages. */
@@ -52,6 +54,7 @@ export class Loader {
   readonly #misses = { calls: new Map<string, Misses>(), wakes: new Map<string, Misses>() };
   /** How many messages to load for the actors that have fallen behind, until they have caught up. */
   readonly #behind = new Map<string, number>();
+  readonly #slowMail = new SlowMail();
   readonly #parts: LoaderParts;
   #defaults = new Defaults();
   #defaultsVersion = '';
@@ -80,11 +83,10 @@ export class Loader {
         if (hasCollections) items.push([need, { id, spans: this.#missesOf(need)?.spans ?? [] }]);
       }
       if (need.key !== undefined) items.push([need, { id, key: textKey(need.key) }]);
-      else if (need.mail)
-        items.push([
-          need,
-          { id, mail: Math.min(mail, this.#behind.get(need.id) ?? mail), mailFrom: need.mail },
-        ]);
+      else if (need.mail) {
+        const mailFrom = this.#slowMail.cursorOf(need.id, need.mail) ?? need.mail;
+        items.push([need, { id, mail: Math.min(mail, this.#behind.get(need.id) ?? mail), mailFrom }]);
+      }
       return items.length;
     });
     const wanted = items.map((item) => item[1]);
@@ -135,11 +137,13 @@ export class Loader {
   }
 
   /** A round ends at its first slow turn, or when its time is up, and whatever it has not reached is loaded again. */
-  noteReached({ ready }: View, reached: ReadonlyMap<string, number>): void {
+  noteReached(view: View, reached: ReadonlyMap<string, number>, slowActors: Iterable<string>): void {
     if (this.#behind.size > behindMax) this.#behind.clear();
-    for (const { id, mail } of ready) {
-      const count = reached.get(id) ?? 0;
+    const missed = this.#slowMail.noteRound(view, reached, new Set(slowActors));
+    for (const { id, mail } of view.ready) {
       if (mail === undefined) continue;
+      // No cursor leads to a slow retry, so the loads also grow until they have the slow message.
+      const count = missed.has(id) ? mail.count : (reached.get(id) ?? 0);
       const isBehind = count < mail.count || (mail.hasMore && this.#behind.has(id));
       if (isBehind) this.#behind.set(id, Math.max(mailPerActor.min, 2 * count));
       else this.#behind.delete(id);
@@ -193,15 +197,22 @@ export class Loader {
       else if (wanted.spans) {
         loaded.collections = found as RowCollections;
         loaded.entries = new EntryFetcher(fetching, loaded.collections, this.#missesOf(need));
-      } else if (wanted.mail) addMail(view, loaded, found as RowMail);
+      } else if (wanted.mail)
+        addMail(view, loaded, found as RowMail, wanted.mailFrom === need.mail ? undefined : need.mail);
       else if (typeof found === 'string') loaded.answers.set(key as string, unpackAnswer(found));
     });
     return view;
   }
 }
 
-function addMail(view: View, loaded: LoadedActor, { messages, hasMore, found }: RowMail): void {
+/** @param skipped set if the load has begun at a slow message, to where the other lanes are */
+function addMail(view: View, loaded: LoadedActor, mail: RowMail, skipped: MailCursor | undefined): void {
+  const { messages, hasMore, found } = mail;
   for (const [number, body, attempts, trace] of messages)
     view.messages.set(number, { message: unpackMessage(body), attempts, trace: trace ?? undefined });
-  loaded.mail = { count: messages.length, hasMore, found };
+  loaded.mail = {
+    count: messages.length,
+    hasMore: hasMore || skipped !== undefined,
+    found: earlierOf(found, skipped),
+  };
 }

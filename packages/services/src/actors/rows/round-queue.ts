@@ -181,7 +181,7 @@ export class RoundQueue {
     for (const need of uncovered) this.#wakes.add(need);
     for (const { id, mail } of view.ready) if (mail !== undefined) this.#cursors.noteLoaded(id, mail.found);
     const { stored, lost, withMail, reached, unreached } = await this.#run(view, []);
-    this.#parts.loader.noteReached(view, reached);
+    this.#parts.loader.noteReached(view, reached, this.#slow.actors);
     for (const [id, found] of withMail) this.#wakes.add({ id, mail: this.#cursors.of(id, found) });
     for (const need of covered) {
       const { turn, mail } = view.loaded.get(need.id) ?? {};
