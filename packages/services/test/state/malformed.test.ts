@@ -303,6 +303,7 @@ const actorCommands = [
   [actorKind.keyedCall, 'a', 'credit', [1], 0, 'key', 'print'],
   [actorKind.loggedKeyedCall, 0, null, 'a', 'key', 'print'],
   [actorKind.keyedCall, 'a', 'credit', [1], 0, 'key', 'print'],
+  [actorKind.keepingCall, 'a', 'credit', [1], 0, 'kept', 'print'],
   call('payInterestAt', 5_000),
   call('work', 'input'),
   call('ask', 'right', 'b', 'credit', 1),
