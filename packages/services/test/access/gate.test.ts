@@ -180,7 +180,7 @@ const table: readonly Row[] = [
     propose(cart, payloads.withEffects(batch(), Uint8Array.of(1), batch(call))),
   ],
   ...family('actors', 'cart', (kind) => propose(cart, batch(call, [Reflect.get(actorCommandKind, kind)])), {
-    write: 'call keyedCall',
+    write: 'call keyedCall keepingCall',
     never:
       'dropRelayed identify accept confirm reportFailure dropMessage settleJob forgetJob hold loggedKeyedCall',
   }),

@@ -120,7 +120,7 @@ const functions = {
   async areDirect(ids) {
     const runs = await DurableActors.open(cluster, 'trip', (await import(workflowActorUrl)).default, patient);
     const states = await Promise.all(ids.map((id) => runs.get(id, patient)));
-    return states.map(({ direct, turn }) => direct !== undefined && turn === 0);
+    return states.map(({ direct, turn }) => direct !== undefined && turn === 1);
   },
 
   async rehearse(id) {
