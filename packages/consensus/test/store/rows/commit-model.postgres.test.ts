@@ -10,6 +10,7 @@ import type { Statement } from '../../../src/store/rows/link.ts';
 import type { PrefixLink } from '../../../src/store/rows/prefix-link.ts';
 import { PrefixRows } from '../../../src/store/rows/prefix-rows.ts';
 import { settings } from '../../../src/store/rows/sql/dialect.ts';
+import { parkedDueMin } from '../../../src/store/rows/sql/parking.ts';
 import { RealPostgres } from '../../platform/stores/postgres/real-postgres.ts';
 import { type Commit, CommitModel } from './commit-model.ts';
 import { drawCommit, firstKinds } from './drawn-commits.ts';
@@ -73,11 +74,17 @@ async function store({ batch, writer, delayMs, locked }: Commit) {
   return { lost, version };
 }
 
-/** Claims the wakes and lanes, as a poll does. */
-async function claimAll({ tables: { wakes, lanes } }: CommitModel): Promise<void> {
-  for (const row of [...wakes, ...lanes]) Object.assign(row, { claimer: 'poller', due: row.due + 7 });
+/** Claims the wakes and the lanes that are not parked, as a poll does, and parks the lanes whose first message is odd. */
+async function claimAll(model: CommitModel): Promise<void> {
+  const { wakes, lanes } = model.tables;
+  for (const row of [...wakes, ...lanes])
+    if (row.due < parkedDueMin) Object.assign(row, { claimer: 'poller', due: row.due + 7 });
+  for (const lane of lanes) if ((model.messagesIn(lane)[0]?.number ?? 0) % 2 === 1) lane.due = parkedDueMin;
   for (const name of ['wakes', 'lanes'])
-    await session.query(`UPDATE quorate.actor_${name} SET claimer = 'poller', due = due + 7`);
+    await session.query(
+      `UPDATE quorate.actor_${name} SET claimer = 'poller', due = due + 7 WHERE due < ${parkedDueMin}`,
+    );
+  await session.query(`UPDATE quorate.actor_lanes SET due = ${parkedDueMin} WHERE first % 2 = 1`);
 }
 
 /** Keeps the places in the queues alive, and sets them apart from those that the next commit takes. */
@@ -87,6 +94,7 @@ async function ageTurns({ tables: { turns } }: CommitModel): Promise<void> {
 }
 
 function decoded(column: string, value: unknown): unknown {
+  if (column === 'due') return Math.min(value as number, parkedDueMin);
   if (typeof value !== 'string') return value;
   if (column === 'since') return value.startsWith('2000') ? 'earlier' : 'now';
   if (column === 'lane') return value.replaceAll('-', '');

@@ -2,6 +2,7 @@
 import type { RowBatch } from '../../../src/store/format/actor-rows.ts';
 import type { RowContents } from '../../../src/store/format/row-contents.ts';
 import { claimMs } from '../../../src/store/rows/sql/dialect.ts';
+import { parkedDueMin } from '../../../src/store/rows/sql/parking.ts';
 
 interface Owned {
   readonly kind: number;
@@ -21,7 +22,15 @@ interface Message {
   error: string | null;
 }
 
+/** A parked lane is due at `parkedDueMin`. The model leaves out the hash of the receiver that the routine adds. */
 type Lane = Owned & { lane: string; due: number; claimer: string | null };
+
+/** The place of a lane in its line, which follows from its first message. */
+interface Place {
+  readonly row: Lane;
+  readonly retry: number;
+  readonly first: number;
+}
 
 export interface Tables {
   kinds: { cluster: string; name: string; kind: number; is_opened: boolean; removed: null }[];
@@ -214,6 +223,7 @@ export class CommitModel {
 
   #send({ kind: from, nowMs }: Commit['batch'], sent: RowContents['sent']): void {
     const { messages, lanes } = this.tables;
+    const added: Lane[] = [];
     for (const { to, toId, lane, body, sender = null, trace = null, isClaimed } of sent) {
       const [kind, number] = [this.#receiverOf(from, to), ++this.sequences.messages];
       messages.push({
@@ -228,15 +238,21 @@ export class CommitModel {
         retry: null,
         error: null,
       });
+      if (lanes.some(having({ kind, lane }))) continue;
       const marks = new Set(sent.filter(having({ lane })).map(({ mark }) => mark));
       const claimer = marks.size === 1 ? ([...marks][0] ?? null) : null;
-      if (!lanes.some(having({ kind, lane })))
-        lanes.push({ kind, lane, id: toId, due: isClaimed ? nowMs + claimMs : nowMs, claimer });
+      const row = insert(lanes, { kind, lane, id: toId, due: isClaimed ? nowMs + claimMs : nowMs, claimer });
+      // Of the new lanes to one receiver, only the first is due. It loses its claim if an older lane got a message before it.
+      if (added.some(having({ kind, id: toId }))) row.due = parkedDueMin;
+      else if (sent.find(having({ to, toId }))?.lane !== lane)
+        Object.assign(row, { due: nowMs, claimer: null });
+      added.push(row);
     }
   }
 
   #take({ kind, nowMs }: Commit['batch'], taken: RowContents['taken']): void {
     const { messages, lanes } = this.tables;
+    const served = this.#places(kind).filter(({ first }) => taken.some(having({ number: first })));
     for (const { number, error, retry } of taken) {
       const [message] = messages.filter(having({ kind, number })) as [Message];
       if (error === undefined) remove(messages, message);
@@ -245,5 +261,27 @@ export class CommitModel {
       const [first] = this.messagesIn(lane);
       if (first !== undefined) lanes.push({ ...lane, due: first.retry ?? nowMs + claimMs, claimer: null });
     }
+
+    // A receiver's ready lanes and its retries are two lines. In each, the lane after the foremost served one wakes.
+    const places = this.#places(kind);
+    for (const from of served) {
+      const isInLine = ({ row, retry }: Place) => row.id === from.row.id && retry > 0 === from.retry > 0;
+      if (served.find(isInLine) !== from) continue;
+      const next = places
+        .filter(isInLine)
+        .find(({ retry, first }) => (retry > 0 ? retry >= from.retry : first >= from.first));
+      if (next?.row.due === parkedDueMin) Object.assign(next.row, { due: nowMs + claimMs, claimer: null });
+    }
+  }
+
+  /** The lanes of a kind, in the order in which they are served. */
+  #places(kind: number): Place[] {
+    return this.tables.lanes
+      .filter(having({ kind }))
+      .map((row) => {
+        const [{ retry, number }] = this.messagesIn(row) as [Message];
+        return { row, retry: retry ?? 0, first: number };
+      })
+      .sort((one, other) => one.retry - other.retry || one.first - other.first);
   }
 }
