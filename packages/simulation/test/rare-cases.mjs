@@ -286,7 +286,9 @@ async function failOverPostgres(world) {
 async function convertActors(world) {
   const counter = defineDurableActor({ state: { count: 0 }, methods: { add: ({ state }) => ++state.count } });
   const options = { stateMachines: { counter: stateMachine }, storage: common.storage, nodes: 1 };
-  for (const [at, definition] of [counter.previous.previous, counter].entries()) {
+  let first = counter;
+  while (first.previous !== undefined) first = first.previous;
+  for (const [at, definition] of [first, counter].entries()) {
     const process = world.machine('a').spawn({ modules: { [stateMachine]: definition } });
     const cluster = await process.start(options);
     const counters = await DurableActors.open(cluster, 'counter', counter, patient);
