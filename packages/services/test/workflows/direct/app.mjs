@@ -157,12 +157,21 @@ const functions = {
       while (!existsSync(file)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
     }),
 
-  /** Each wave is larger than the last, until a start has to wait for so long, however fast the machine is. */
+  /**
+   * Each wave is larger than the last, until a start has to wait for so long, however fast the machine is. On a fast one
+   * the limits on outstanding calls and on jobs come first, and then the burst is as large as it can be.
+   */
   async burst(waitMs) {
-    for (let size = 500, wave = 0; ; wave++) {
+    let isFull = false;
+    const noteLimit = (error) => {
+      if (error.code !== 'ERR_OVERLOADED' && !error.message.includes('too many jobs')) throw error;
+      isFull = true;
+    };
+    for (let size = 500, wave = 0; !isFull; wave++) {
       const starts = [];
-      while (starts.length < size) {
-        starts.push((worker ?? client).at(`${process.pid} ${wave} ${starts.length}`, patient).start('empty'));
+      while (starts.length < size && !isFull) {
+        const run = (worker ?? client).at(`${process.pid} ${wave} ${starts.length}`, patient);
+        starts.push(run.start('empty').catch(noteLimit));
         if (starts.length % 250 === 0) await nextTurn();
       }
       const sentAtMs = performance.now();
