@@ -10,9 +10,10 @@ import { range, seedsOf } from '../../contract/steps.ts';
 import { check } from './check.ts';
 import { plantedFaults } from './planted-faults.ts';
 
+/** In 2184 an undo kills its workers while a step of another branch is in flight. */
 const seeds = process.env['SEEDS']
   ? seedsOf(0)
-  : oneInCi(range(4).map((at) => [1, 5, 9].map((seed) => seed + at))).flat();
+  : [...oneInCi(range(4).map((at) => [1, 5, 9].map((seed) => seed + at))).flat(), 2184];
 
 test.each(seeds)('each run keeps the rules, and each effect is kept, undone or reported, seed %i', check);
 

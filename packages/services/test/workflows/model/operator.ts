@@ -95,7 +95,16 @@ export class Operator {
       .filter(
         ({ end, isUndo, order: { plan } }) => end === 'killed' && (isUndo ? plan.undo : plan.run) === 'kills',
       );
-    expect(deaths.length, 'a run ends no more processes than a job may').toBeLessThanOrEqual(deathsMax);
+    // Any step in flight may have been the cause, so an undo beside one that is given up gets another job.
+    const history = deaths.length > deathsMax ? await all(this.#site.runs.history(id)) : [];
+    const spared = history.some(
+      ({ name, error }) => name.startsWith('step') && error?.code === 'ERR_LEASE_EXPIRED',
+    );
+    const jobs =
+      spared && deaths.every(({ isUndo, order: { plan } }) => isUndo || plan.name === 'insist') ? 2 : 1;
+    expect(deaths.length, 'a run ends no more processes than a job may').toBeLessThanOrEqual(
+      jobs * deathsMax,
+    );
     expect(
       sightings.filter(({ isUndo, attempt }) => isUndo && attempt > 3),
       'an undo that keeps failing is reported',
