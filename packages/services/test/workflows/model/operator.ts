@@ -98,7 +98,11 @@ export class Operator {
     // Any step in flight may have been the cause, so an undo beside one that is given up gets another job.
     const history = deaths.length > deathsMax ? await all(this.#site.runs.history(id)) : [];
     const spared = history.some(
-      ({ name, error }) => name.startsWith('step') && error?.code === 'ERR_LEASE_EXPIRED',
+      ({ name, error }) =>
+        name.startsWith('step') &&
+        error !== undefined &&
+        'code' in error &&
+        error.code === 'ERR_LEASE_EXPIRED',
     );
     const jobs =
       spared && deaths.every(({ isUndo, order: { plan } }) => isUndo || plan.name === 'insist') ? 2 : 1;
