@@ -5,10 +5,13 @@
  * Each project that loads `dist/` builds it first. A test never mixes the two.
  *
  * The files of `unit` share their processes, because loading the sources takes longer than most of them.
+ * A file that replaces methods or globals, or measures the heap or CPU time, needs a process of its own, and is named
+ * `*.isolated.test.ts`. One that replaces modules or their exports, or names a source by URL, also needs the sources
+ * in CI, and is named `*.mocking.test.ts`.
  *
  * The first three compute and wait for nothing, so they take every core. The threads project measures time
  * on workers and disks of its own: it runs afterwards, one file at a time. In CI, tests that only compute run beside
- * it at the lowest priority. The files of `waiting` mostly wait for elections and leases, so two run at a time.
+ * it at the lowest priority. The files of `waiting` mostly wait for elections, leases and timeouts, so two run at a time.
  *
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a second or two says
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too. CI runs all of them, except the files and
@@ -32,7 +35,7 @@ import { summaryReporter } from './.ci/summary-reporter.ts';
 const sources = ['quorate-source', 'node', 'import', 'default'];
 
 const root = import.meta.dirname;
-const testFiles = ['packages', 'examples', 'install', 'tidy']
+const testFiles = ['packages', 'examples', 'test']
   .flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true }).map((file) =>
       `${folder}/${file}`.replaceAll(sep, '/'),
@@ -60,29 +63,22 @@ function filteredOut(): string[] {
   );
 }
 
-/** Files that replace modules or their exports, or name them by URL, need the sources and a process of their own. */
-const mockingFiles = filesWhere((text) =>
-  /\bprepare\b.*take-out\.ts|\bvi\.(mock|doMock|resetModules)|import \* as (\w+)[\s\S]*spyOn\(\2,|URL\(.*\/src\//.test(
-    text,
-  ),
-);
-
-/** Files that replace methods or globals, or measure the heap or CPU time, cannot share a process with others either. */
-const isolatedFiles = filesWhere((text) =>
-  /(take-out|uncaught-errors)\.ts|\bvi\.(?!fn\b)|(memory|cpu)Usage|expose.gc|mock\.timers|process\.(on|chdir)/.test(
-    text,
-  ),
-);
-
 const waitingFiles = [
-  'packages/consensus/test/cluster/addresses/*.threads.test.ts',
+  'packages/cluster/test/addresses/*.threads.test.ts',
   'packages/services/test/addresses/*.threads.test.ts',
   'packages/services/test/processes/counting*.threads.test.ts',
+  'packages/cli/test/lock.threads.test.ts',
+  'packages/core/test/socket/tls-transport.threads.test.ts',
+  'packages/sql/test/side-threads.threads.test.ts',
+  'packages/storage/test/lock/directory-lock.threads.test.ts',
+  'packages/web/test/http/client.threads.test.ts',
 ];
 
 const simulatedFiles = [
   'packages/{bench/test/commands/sim,simulation/test}/**/*.threads.test.ts',
   'packages/bench/test/commands/study/papers.threads.test.ts',
+  'packages/services/test/workflows/guide.threads.test.ts',
+  'examples/library/book.threads.test.ts',
 ];
 
 /** `.ci/run` sets the variable for the tests that need another mode. */
@@ -134,6 +130,9 @@ const execArgv =
   isInCi && process.versions.node.startsWith('20.')
     ? ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=100']
     : [];
+
+/** Each thread compiles for itself, and those of a test end too soon to repay the compiler that Node 24 has added. */
+const execArgvForThreads = isInCi ? ['--no-maglev'] : [];
 
 const neverRun = ['**/node_modules/**', '**/dist/**', ...elsewhere];
 const skipped = [
@@ -195,7 +194,7 @@ function onBuild(
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       pool: 'forks',
-      execArgv: name === 'simulated' ? execArgv : [],
+      execArgv: name === 'simulated' ? execArgv : execArgvForThreads,
       maxWorkers,
       sequence: { groupOrder },
     },
@@ -215,14 +214,18 @@ const selfContained = defineConfig({
     reporters: ['default', ...summary],
     projects: [
       onSources('unit', {
-        include: ['packages/*/test/**/*.test.ts', 'tidy/**/*.test.ts'],
-        exclude: [...isolatedFiles, ...mockingFiles],
+        include: ['packages/*/test/**/*.test.ts', 'test/repository/**/*.test.ts'],
+        exclude: ['**/*.{isolated,mocking}.test.ts'],
         isolate: false,
       }),
-      onSources('isolated', { include: isolatedFiles, exclude: mockingFiles, isolate: true }),
-      onSources('mocking', { include: mockingFiles, exclude: [], isolate: true }),
+      onSources('isolated', {
+        include: ['packages/*/test/**/*.isolated.test.ts'],
+        exclude: [],
+        isolate: true,
+      }),
+      onSources('mocking', { include: ['packages/*/test/**/*.mocking.test.ts'], exclude: [], isolate: true }),
       onBuild('threads', {
-        include: ['packages/*/test/**/*.threads.test.ts', '{examples,install}/**/*.threads.test.ts'],
+        include: ['packages/*/test/**/*.threads.test.ts', '{examples,test/install}/**/*.threads.test.ts'],
         exclude: [...waitingFiles, ...simulatedFiles],
         maxWorkers: 1,
         groupOrder: 1,
@@ -246,6 +249,7 @@ const needingServer = (kind: string) =>
       server,
       // The tests of the deployment install packages, for which a proxy may need the extra certificates.
       env: kind === 'deploy' ? {} : env,
+      execArgv: execArgvForThreads,
       tags,
       ...building(timing),
       reporters: ['default', ...summary],
@@ -259,7 +263,7 @@ const ofInstallation = (mode: string) =>
   defineConfig({
     test: {
       root,
-      include: [`install/*.${mode}.test.ts`],
+      include: [`test/install/*.${mode}.test.ts`],
       exclude: neverRun,
       ...building(timing),
       reporters: ['verbose', ...summary],

@@ -1,4 +1,4 @@
-/** Compares the current shapes with the lines of `tidy/released-formats.txt`, in which comments begin with `#`. */
+/** Compares the current shapes with the lines of `test/repository/released-formats.txt`, in which comments begin with `#`. */
 
 /**
  * @param {readonly string[]} released

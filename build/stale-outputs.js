@@ -1,6 +1,6 @@
 /**
- * Removes from each `dist/` what no source file produces. The compiler never deletes the output of a source that was
- * moved or removed, and turbo restores its cache on top of the files that are already there.
+ * Removes from each `dist/` what has no source file of its name. The compiler never deletes the output of a source that was
+ * moved or removed. Turbo would store it with the outputs of a task, and restores its cache on top of what is there.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,6 +18,7 @@ export function removeStaleOutputs() {
  * @param {string} sources the folder that was compiled into `outputs`
  */
 function prune(outputs, sources) {
+  if (!existsSync(outputs)) return;
   for (const entry of readdirSync(outputs, { withFileTypes: true })) {
     const output = join(outputs, entry.name);
     const source = join(sources, entry.name);

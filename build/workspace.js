@@ -10,7 +10,6 @@ import { join, resolve } from 'node:path';
  * @property {Record<string, string>} [bin]
  * @property {Record<string, string>} [imports]
  * @property {boolean} [sideEffects]
- * @property {Record<string, string[]>} [bundles] see `bundles.js`
  * @property {Record<string, string>} [dependencies]
  * @property {Record<string, string>} [peerDependencies]
  */

@@ -41,7 +41,7 @@ jobs:
     runs-on: ubuntu-latest
     # The tests use Debian's packages. Ubuntu has Chromium only as a snap.
     container:
-      image: node:20-bookworm
+      image: node:${{ contains(fromJSON('["quick", "cost", "install"]'), matrix.name) && 20 || 24 }}-bookworm
       options: --init --shm-size=1g
     timeout-minutes: 30
     steps:

@@ -27,14 +27,26 @@ const slowCasesOfMultiPaxos = [
 
 export const scopes = {
   sessions: {
-    mutate: ['consensus/src/replication/state/session-table.ts'],
-    tests: ['consensus/test/replication/state/{session-*,replicated-state}.test.ts'],
+    mutate: ['consensus/src/state/session-table.ts'],
+    tests: ['consensus/test/state/{session-*,replicated-state}.test.ts'],
   },
   core: {
     mutate: ['core/src/actor/{actor-cell,life,stop,supervision}.ts'],
     tests: ['core/test/actor/*.test.ts', 'simulation/test/actors/*.test.ts'],
     except: ['mailbox.test', 'short-lived.test', 'large messages', 'ten thousand'],
     env: { QUORATE_ACTOR_SEEDS: '1-6' },
+  },
+  pool: {
+    mutate: [
+      'core/src/actor/{pool,overload}.ts',
+      'core/src/thread-pool/{open-pool,pool-thread,watch-call,worker-set}.ts',
+    ],
+    tests: [
+      'simulation/test/thread-pool/*.test.ts',
+      'simulation/test/actors/{bad-inputs,cancellation,overload,pools-and-stops,streams}.test.ts',
+    ],
+    except: ['the model notices'],
+    env: { QUORATE_POOL_SEEDS: '1-10' },
   },
   raft: {
     mutate: [
@@ -79,10 +91,10 @@ export const scopes = {
     mutate: [
       'consensus/src/protocols/leadership/{leader-lease,read-confirmation}.ts',
       'consensus/src/protocols/quorum/majority.ts',
-      'consensus/src/replication/replica/reads.ts',
+      'consensus/src/replica/reads.ts',
     ],
     tests: [
-      'consensus/test/*/{leadership,raft,multi-paxos,replica}/*{lease,read}*.test.ts',
+      'consensus/test/{protocols/{leadership,raft,multi-paxos},replica}/*{lease,read}*.test.ts',
       'consensus/test/protocols/quorum/*.test.ts',
     ],
     except: ['beyond the bound'],
@@ -93,8 +105,8 @@ export const scopes = {
     except: ['sorted map with .* \\(2\\)', 'the keys of collections', 'the fields of a message'],
   },
   pages: {
-    mutate: ['consensus/src/sql/pages.ts'],
-    tests: ['consensus/test/sql/pages-model.test.ts'],
+    mutate: ['consensus/src/state/pages/pages.ts'],
+    tests: ['sql/test/pages-model.test.ts'],
   },
   mail: {
     mutate: ['services/src/actors/replicated/{mail,inbox,lanes}.ts'],
@@ -102,13 +114,13 @@ export const scopes = {
     except: ['the command and the version'],
   },
   'sql-writers': {
-    mutate: ['consensus/src/sql/transactions/{writer-queue,tickets}.ts'],
+    mutate: ['sql/src/transactions/{writer-queue,tickets}.ts'],
     tests: [
-      'simulation/test/sql/transactions.test.ts',
-      'consensus/test/sql/{commits,malformed,writer-queue}.test.ts',
+      'simulation/test/sql/transactions.isolated.test.ts',
+      'sql/test/{commits,malformed,writer-queue}.test.ts',
     ],
     except: [
-      'transactions.test.ts > (?!on etcd > a (write of version 1|lost draft)|.* fails in any way|.* a stream)',
+      'transactions.isolated.test.ts > (?!on etcd > a (write of version 1|lost draft)|.* fails in any way|.* a stream)',
     ],
   },
 };

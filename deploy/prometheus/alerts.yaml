@@ -1,5 +1,6 @@
-# Alerts for one cluster whose members run "quorate serve". Scrape /metrics of every member in a job named quorate,
-# and add this file to rule_files. Each alert names its section of docs/operations/runbook.md.
+# Alerts for one cluster, whose processes run "quorate serve" or serve the text of cluster.prometheus(). Scrape every
+# process in a job named quorate, and add this file to rule_files.
+# Each alert names its section of docs/operations/runbook.md.
 # List the members as static targets, such as q-0.q:7401. A discovered target disappears with its pod, and then
 # QuorateMemberDown cannot fire.
 groups:

@@ -38,10 +38,48 @@ test('in one process, an auction closes despite a kill, and the page shows its w
   const restarted = await serveExample('auction', directory, port);
   await expectText(card(page, 'Lamp'), 'Sold to Grace');
   await expectText(card(page, 'Lamp'), 'To Grace: you won for $40.');
+  expect(await card(page).textContent()).not.toContain('did not answer');
   expect(await card(page, 'Lamp').getByRole('button').count()).toBe(0);
   expect(await put('/bids/lamp?bidder=Ada&amount=50')).toBe(409);
   expect(await page.getByRole('article').count()).toBe(4);
+  await page.reload();
+  await expect.poll(() => page.getByRole('article').count(), { timeout }).toBe(4);
+  expect(await page.getByRole('article').first().textContent()).toContain('Closes in');
+  expect(await page.locator('#past').textContent()).toContain('Lamp');
   expect(await restarted.end('SIGTERM')).toBe(0);
+});
+
+test('a click does what the visitor has meant, whatever another process does to the directory', async () => {
+  const directory = temporaryDirectory();
+  const { url } = await serveExample('auction', directory, '0', { SHARED: '1' });
+  const other = await serveExample('auction', directory, '0', { SHARED: '1' });
+  const page = await visit(url, 'Grace');
+  await page.reload();
+  const bids: string[] = [];
+  page.on('request', (request) => void (request.url().includes('/bids/') && bids.push(request.url())));
+  await expect.poll(() => page.getByRole('article').count(), { timeout }).toBe(3);
+  const button = card(page).getByRole('button', { name: 'Bid' });
+  const place = await button.boundingBox();
+  await fetch(`${other.url}/auctions/a?title=Vase&seconds=1`, { method: 'PUT' });
+  await expectText(card(page, 'Vase'), 'Closed');
+  expect(await button.boundingBox()).toEqual(place);
+
+  await button.click();
+  await expectText(card(page), 'Highest bid by Grace');
+  await card(page).locator('form[aria-busy="false"]').waitFor();
+  await button.click();
+
+  // The server starts these auctions, but its answers are lost.
+  const sell = async (title: string): Promise<void> => {
+    await page.getByLabel('Item to sell').fill(title);
+    await page.getByRole('button', { name: 'Start auction' }).click();
+    await page.locator('#sell[aria-busy="false"]').waitFor();
+  };
+  await page.route('**/auctions/**', (route) => route.fetch().then(() => route.abort()), { times: 2 });
+  for (const title of ['Clock', 'Clock', 'Globe']) await sell(title);
+  await expectText(card(page, 'Globe'), 'No bids');
+  expect(await card(page, 'Clock').count()).toBe(1);
+  expect(bids).toEqual([`${url}/bids/atlas?amount=5&bidder=Grace`]);
 });
 
 test('on three members, visitors of two see the bids of each other, also after the third is killed', {

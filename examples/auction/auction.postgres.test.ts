@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { RealPostgres } from '../../packages/consensus/test/platform/stores/postgres/real-postgres.ts';
+import { RealPostgres } from '../../packages/storage/test/stores/postgres/real-postgres.ts';
 
 const program = fileURLToPath(new URL('../dist/auction/main.js', import.meta.url));
 

@@ -3,7 +3,8 @@
  *
  * It runs three nodes in this process. With `NODES`, `QUORATE_HERE` and `QUORATE_SECRET` in the environment, it runs
  * one member of a networked cluster instead: see examples/README.md. With a URL such as `postgres://user@host/shop` in
- * place of the directory, it runs one of any number of instances on that database.
+ * place of the directory, it runs one of any number of instances on that database. With `SHARED=1`, other processes can
+ * open the directory too, such as `quorate console --directory ./auction-data`.
  */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
@@ -12,13 +13,13 @@ import { openHouse } from './house.ts';
 import { auctionServer } from './server.ts';
 
 const [, , place = './auction-data', port = '8080'] = process.argv;
-const { NODES: addresses, QUORATE_HERE: here, QUORATE_SECRET: secret } = process.env;
+const { NODES: addresses, QUORATE_HERE: here, QUORATE_SECRET: secret, SHARED } = process.env;
 const members = addresses ? { nodes: JSON.parse(addresses), here, secret } : { nodes: 3 };
 
 await using cluster = await Cluster.start({
   ...(/^postgres(ql)?:/.test(place)
     ? { storage: { postgres: place } }
-    : { ...members, storage: { directory: place } }),
+    : { ...members, storage: { directory: place, shared: SHARED === '1' } }),
   stateMachines: { auction: new URL('./auction.js', import.meta.url) },
 });
 cluster.on('warning', ({ message }) => console.warn(message));

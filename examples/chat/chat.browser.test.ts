@@ -55,3 +55,44 @@ test('a page shows the latest lines after a kill, and its post from the outage c
   await expect.poll(shown, eventually).toEqual(lines.slice(-50));
   expect(await last.end('SIGTERM')).toBe(0);
 });
+
+test('a page keeps its name, its place in the log, and the lines of a long outage', async () => {
+  const { url } = await serveExample('chat', temporaryDirectory());
+  const post = async (text: string): Promise<number> => {
+    const headers = {
+      'content-type': 'application/json',
+      'x-visitor': 'alan',
+      'idempotency-key': `${text}.`,
+    };
+    const body = JSON.stringify({ author: 'Alan', text });
+    return (await fetch(`${url}/api/room/lobby/post`, { method: 'POST', headers, body })).status;
+  };
+  await Promise.all(Array.from({ length: 50 }, (_, at) => post(`line ${at}`)));
+  expect(await post('  ')).toBe(400);
+  const page = await visit(url, 'Grace');
+  await page.clock.install();
+  await page.reload();
+  const lines = page.getByRole('log').locator('p');
+  await expect.poll(() => lines.count(), eventually).toBe(50);
+
+  await lines.first().scrollIntoViewIfNeeded();
+  const top = async () => [await lines.first().textContent(), await lines.first().boundingBox()];
+  const before = await top();
+  await post('news');
+  await expect.poll(() => lines.last().textContent(), eventually).toBe('Alan news');
+  expect(await top()).toEqual(before);
+
+  await page.route('**/post*', (route) => route.abort());
+  for (const text of ['one', '  ', 'two', 'three']) {
+    await page.getByLabel('Message').fill(text);
+    await page.keyboard.press('Enter');
+  }
+  await page.clock.fastForward(70_000);
+  const unsent = () => page.getByRole('listitem').allTextContents();
+  expect(await unsent()).toEqual(['Sending: one', 'Sending: two', 'Sending: three']);
+  await page.unrouteAll();
+  await expect.poll(unsent, eventually).toEqual([]);
+  await expect
+    .poll(async () => (await lines.allTextContents()).slice(-4), eventually)
+    .toEqual(['Alan news', 'Grace one', 'Grace two', 'Grace three']);
+});

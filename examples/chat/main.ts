@@ -18,7 +18,10 @@ await using cluster = await Cluster.start({
 });
 await using rooms = await DurableActors.open(cluster, 'room', room);
 
-const Line = z.object({ author: z.string().min(1).max(60), text: z.string().min(1).max(1_000) });
+const Line = z.object({
+  author: z.string().trim().min(1).max(60),
+  text: z.string().trim().min(1).max(1_000),
+});
 
 const api = expose(
   { actors: { room: rooms } },

@@ -1,6 +1,6 @@
 /** The program of docs/guides/etcd.md, as two instances on one etcd. */
 import { expect, test } from 'vitest';
-import { RealEtcd } from '../../packages/consensus/test/platform/stores/etcd/real-etcd.ts';
+import { RealEtcd } from '../../packages/storage/test/stores/etcd/real-etcd.ts';
 import { runExample } from '../run-example.ts';
 
 test('two instances issue each invoice number once', async () => {

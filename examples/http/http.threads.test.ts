@@ -11,7 +11,7 @@ import { expose, withArgs } from 'quorate/http';
 import { DurableActors, defineWorkflow, Workflows, workflowActorUrl } from 'quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
-import { blockIn } from '../../install/page-files.ts';
+import { blockIn } from '../../test/install/page-files.ts';
 import { serveExample } from '../browse-example.ts';
 import cartActor from '../cart/cart.ts';
 import { temporaryDirectory } from '../run-example.ts';

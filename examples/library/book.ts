@@ -1,18 +1,21 @@
 /** One copy of a book. While it is overdue, its reader gets a mail and a fee every day. */
+import { defineRejection } from 'quorate';
 import { collection, defineDurableActor, type Reply } from 'quorate/services';
 import type account from './account.ts';
 
+export const AlreadyLent = defineRejection('ALREADY_LENT');
 export const remindUrl = new URL('./remind.js', import.meta.url);
-const patient = { retries: 20, backoff: { delayMs: 1_000, delayMsMax: 600_000 }, attemptTimeoutMs: 60_000 };
+const mail = { attemptTimeoutMs: 60_000 };
 
 export default defineDurableActor({
-  state: { reader: '', loan: 0, notice: '' },
+  state: { reader: '', loan: 0, token: '', notice: '' },
   collections: { loans: collection<number, { reader: string; atMs: number }>() },
   tasks: { remind: remindUrl },
   methods: {
     lend({ state, collections, nowMs, setTimer }, reader: string, forMs: number) {
-      if (state.reader !== '') throw new Error('This book is out.');
+      if (state.reader !== '') throw new AlreadyLent('This book is out.', {});
       state.reader = reader;
+      state.token = crypto.randomUUID();
       state.notice = '';
       setTimer('overdue', nowMs + forMs);
       collections.loans.set(++state.loan, { reader, atMs: nowMs });
@@ -28,14 +31,14 @@ export default defineDurableActor({
   },
   timers: {
     overdue({ id, state, nowMs, setTimer, enqueue, send }) {
-      enqueue('remind', { to: state.reader, book: id }, { ...patient, reply: 'mailed', context: state.loan });
+      enqueue('remind', { to: state.reader, book: id }, { ...mail, reply: 'mailed', context: state.token });
       send<typeof account>('account', state.reader).charge(50);
       setTimer('overdue', nowMs + 86_400_000);
     },
   },
   replies: {
-    mailed({ state }, reply: Reply<string, number>) {
-      if (reply.context !== state.loan) return;
+    mailed({ state }, reply: Reply<string, string>) {
+      if (reply.context !== state.token) return;
       state.notice = reply.ok ? reply.value : `failed: ${reply.error.message}`;
     },
   },

@@ -20,6 +20,6 @@ await ada.pay(5_000).catch((error) => {
 });
 console.log(await accounts.get('ada')); // { owed: 300 }
 
-const once = { idempotencyKey: 'payment-17', keepsRejection: true };
+const once = { idempotencyKey: 'payment-17' };
 console.log(await accounts.at('ada', once).pay(100)); // 200
 console.log(await accounts.at('ada', once).pay(100)); // 200

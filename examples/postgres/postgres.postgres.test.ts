@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../packages/bench/dist/platform/free-ports.js';
-import { RealPostgres } from '../../packages/consensus/test/platform/stores/postgres/real-postgres.ts';
+import { RealPostgres } from '../../packages/storage/test/stores/postgres/real-postgres.ts';
 
 const program = fileURLToPath(new URL('../dist/postgres/main.js', import.meta.url));
 

@@ -9,12 +9,7 @@ const sendMail = new URL('./send-mail.js', import.meta.url);
 const id = await jobs.enqueue(sendMail, { to: 'ada@example.com' }, { queue: 'mail' });
 console.log(await jobs.wait(id)); // sent to ada@example.com
 
-const mail = {
-  queue: 'mail',
-  retries: 20,
-  backoff: { delayMs: 1_000, delayMsMax: 600_000 },
-  attemptTimeoutMs: 30_000,
-};
+const mail = { queue: 'mail', attemptTimeoutMs: 30_000 };
 await jobs.enqueue(sendMail, { to: 'ada@example.com' }, { ...mail, id: 'invoice-17' });
 
 await jobs.wait(await jobs.enqueue(sendMail, { to: 'alan' }, mail)).catch((error) => {
@@ -49,7 +44,7 @@ const receipts: string[] = [];
 for await (const receipt of jobs.map<string>(sendMail, readers)) receipts.push(receipt);
 console.log(receipts.at(-1)); // sent to reader199@example.com
 
-await jobs.close({ drainMs: 20_000 });
+await jobs.close();
 
 await using _mailer = await Jobs.open(cluster, { work: ['mail'], threads: false, concurrency: 500 });
 await using _renderer = await Jobs.open(cluster, { work: ['reports'], concurrency: 4, heapMiB: 256 });

@@ -11,7 +11,7 @@ export async function paymentRoute(cluster: GroupSource) {
     const idempotencyKey = headers['idempotency-key'];
     if (idempotencyKey === undefined || !Number.isInteger(cents) || cents < 1) return { status: 400 };
     try {
-      const owed = await accounts.at(reader, { idempotencyKey, keepsRejection: true }).pay(cents);
+      const owed = await accounts.at(reader, { idempotencyKey }).pay(cents);
       return { status: 200, owed };
     } catch (error) {
       const overpaid = Overpaid.from(error);

@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag nightly
-/** The example under `node:cluster`. `install/pm2.install.test.ts` runs the same worker under pm2. */
+/** The example under `node:cluster`. `test/install/pm2.install.test.ts` runs the same worker under pm2. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';

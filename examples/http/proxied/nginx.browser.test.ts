@@ -5,7 +5,7 @@ import { buildSync } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
 import { startMember } from '../../../packages/bench/dist/commands/peers/member-processes.js';
 import { freePorts } from '../../../packages/bench/dist/platform/free-ports.js';
-import { RealPostgres } from '../../../packages/consensus/test/platform/stores/postgres/real-postgres.ts';
+import { RealPostgres } from '../../../packages/storage/test/stores/postgres/real-postgres.ts';
 import { serveExample, useBrowser } from '../../browse-example.ts';
 import { temporaryDirectory } from '../../run-example.ts';
 import type { Visitor } from './visitor.ts';

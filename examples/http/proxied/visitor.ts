@@ -17,7 +17,7 @@ export function visitorOf(name: string) {
   };
   const client = connect<typeof api>('/api', {
     async fetch(request) {
-      if (!request.url.endsWith('/add')) return fetch(request);
+      if (!new URL(request.url).pathname.endsWith('/add')) return fetch(request);
       const isLost = seen.statuses.length % 10 === 3;
       if (isLost) request.headers.set('x-lose-answer', 'yes');
       const response = await fetch(request);

@@ -8,7 +8,7 @@ import { createHash, randomFillSync } from 'node:crypto';
 import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Files } from '@quorate/services';
 import { median } from '../src/measurement/samples.ts';
 

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -85,11 +86,11 @@ const steps = {
 };
 
 async function runStep(checkout, folder, step, actors, nodes) {
-  const urlOf = (name) => pathToFileURL(resolve(checkout, `packages/${name}/dist/index.js`));
+  const urlOf = (entry) => pathToFileURL(createRequire(resolve(checkout, 'package.json')).resolve(entry));
   const module = pathToFileURL(join(folder, 'actor.mjs'));
-  writeFileSync(module, moduleFor(urlOf('services')));
+  writeFileSync(module, moduleFor(urlOf('quorate/services')));
   const [{ Cluster }, { DurableActors }, { default: definition }] = await Promise.all(
-    [urlOf('consensus'), urlOf('services'), module].map((url) => import(url)),
+    [urlOf('quorate'), urlOf('quorate/services'), module].map((url) => import(url)),
   );
   const storage = { directory: join(folder, 'data') };
   const cluster = await Cluster.start({

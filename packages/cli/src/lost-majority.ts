@@ -1,5 +1,6 @@
 /** Names the way back when the cluster as a whole has no majority. */
-import { type ClusterStatus, majoritySize, type NodeStatus } from '@quorate/consensus';
+import type { ClusterStatus, NodeStatus } from '@quorate/cluster';
+import { majoritySize } from '@quorate/consensus';
 
 const rolesWithoutVote: readonly NodeStatus['role'][] = [
   'unreachable',

@@ -1,13 +1,13 @@
 /** Checks that no member of a cluster with addresses still runs, before `quorate recover` replaces that cluster. */
 import { once, setMaxListeners } from 'node:events';
 import { connect } from 'node:net';
-import { Cluster } from '@quorate/consensus';
-import { saysFounding } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import { saysFounding } from '@quorate/consensus/format/recognized-texts';
 import { CodedError, hasCode, messageOf } from '@quorate/core';
-import { parseTcpAddress } from '@quorate/core/internal';
+import { isRecord, parseTcpAddress } from '@quorate/core/internal';
 import { quietly } from './commands/client-command.ts';
 import { connectOptionsOf } from './config/cluster-options.ts';
-import { type Config, isObject } from './config/config.ts';
+import type { Config } from './config/config.ts';
 
 const dialMs = 3_000;
 
@@ -28,7 +28,7 @@ export async function requireMembersStopped(
   { config, assumeStopped, signal }: Check,
 ): Promise<void> {
   const nodes = config?.options['nodes'];
-  const named = [...recorded, ...(isObject(nodes) ? Object.entries(nodes) : [])];
+  const named = [...recorded, ...(isRecord(nodes) ? Object.entries(nodes) : [])];
   const names = new Map(named.map(([name, address]) => [String(address), name]));
   const addresses = new Set([...names.keys(), ...(Array.isArray(nodes) ? nodes.map(String) : [])]);
 

@@ -22,7 +22,7 @@ function configOf(content: string | Uint8Array | object, secretFile: string | Ui
   return readConfig(join(folder, 'quorate.json'));
 }
 
-function errorOf(content: string | Uint8Array | object, secretFile?: string): string {
+function errorOf(content: string | Uint8Array | object, secretFile?: string | Uint8Array): string {
   try {
     startOptionsOf(configOf(content, secretFile), {});
   } catch (error) {
@@ -38,13 +38,25 @@ test.each<[string, (text: string) => string | Uint8Array]>([
   ['trailing newlines', (text) => `${text}\n\n`],
   ['CRLF', (text) => `${text}\n`.replaceAll('\n', '\r\n')],
   ['a byte order mark', (text) => `\ufeff${text}`],
-  ['UTF-16LE', (text) => Buffer.from(`\ufeff${text}\r\n`, 'utf16le')],
-  ['UTF-16BE', (text) => Buffer.from(`\ufeff${text}\r\n`, 'utf16le').swap16()],
-  ['UTF-16LE without a mark', (text) => Buffer.from(text, 'utf16le')],
 ])('files with %s are read alike', (_, save) => {
   const config = configOf(save(JSON.stringify(valid, null, 2)), save(`${secret}\n${other}`));
   const storage = { directory: join(folder, 'däta') };
   expect(startOptionsOf(config, {})).toEqual({ nodes, here: 'a', secret: [secret, other], storage });
+});
+
+test.each<[string, (text: string) => Uint8Array]>([
+  ['UTF-16LE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+  ['UTF-16BE without a mark', (text) => Buffer.from(text, 'utf16le').swap16()],
+  ['UTF-8 with UTF-16 appended', (text) => Buffer.concat([Buffer.from(text), Buffer.from(other, 'utf16le')])],
+  ['Latin-1', (text) => Buffer.from(`${text}ä`, 'latin1')],
+])('files in %s are rejected with the cure', (_, save) => {
+  const problem = 'the file is not UTF-8 text; save it as UTF-8';
+  expect(errorOf(save('{}'))).toBe(`quorate.json: ${problem}`);
+  expect(errorOf(valid, save(secret))).toBe(`secret: ${problem}`);
+});
+
+test.skipIf(process.platform === 'win32')('a file without an end is read only up to the limit', () => {
+  expect(() => readConfig('/dev/zero')).toThrow('the file is too large; allowed: up to 1 MiB');
 });
 
 test('the flag takes precedence over the environment, and that over the file, unless it is empty', () => {
@@ -88,7 +100,7 @@ test.each<[content: string | Uint8Array | object, message: RegExp]>([
   ],
   [{ ...valid, log: {} }, /unknown field log;/],
   [{ ...valid, jobs: { threads: 1 } }, /unknown field jobs.threads; allowed: root, concurrency/],
-  [{ ...valid, kv: { lostAfterMs: '30s' } }, /kv.lostAfterMs: "30s" .* a positive whole number/],
+  [{ ...valid, kv: { lostAfterMs: '30s' } }, /kv.lostAfterMs: "30s" .* a whole number >= 1/],
   [{ ...valid, storage: { dir: 'data' } }, /storage.dir; allowed: directory.* postgres/],
   [{ ...valid, storage: 'memory' }, /storage needs a directory/],
   [{ ...valid, nodes: { a: 'one.example' } }, /nodes.a: "one.example" .* 'host:port'/],
@@ -100,15 +112,14 @@ test.each<[content: string | Uint8Array | object, message: RegExp]>([
   [{ ...valid, secret }, /secret and secretFile are both set/],
   [{ ...valid, secretFile: secret }, /^\(not shown\): cannot read the file: it does not exist/],
   [{ ...valid, nodes: { ...nodes, secret } }, /nodes.secret: "\(not shown\)"/],
-  [`{\n  "secret": ${secret}\n}`, /^quorate.json: invalid JSON at line 2, column 13; allowed: JSON/],
-  [`{ "secret": "${secret}",\r\n}`, /invalid JSON at line 2, column 1;/],
-  ['{ "a": true, // why\n}', /invalid JSON at line 1, column 14;/],
-  [`{ "secret": "${secret}`, /the JSON ends too early/],
-  [secret, /invalid JSON at line 1, column 1;/],
-  ['', /the JSON ends too early/],
+  [`{\n  "secret": ${secret}\n}`, /^quorate.json: invalid JSON; allowed: JSON/],
+  [`{ "secret": "${secret}",\r\n}`, /invalid JSON;/],
+  ['{ "a": true, // why\n}', /invalid JSON;/],
+  [`{ "secret": "${secret}`, /invalid JSON;/],
+  [secret, /invalid JSON;/],
+  ['', /invalid JSON;/],
   ['[]', /not an object/],
   ['{ "b": "{", "nodes": { "b": "x:1",\n"b": "y:1" } }', /"b" is repeated at line 2, column 1/],
-  [Buffer.from('{ "here": "ä" }', 'latin1'), /unknown encoding; allowed: UTF-8 or UTF-16/],
 ])('invalid file %#: the error says what is allowed, and shows no secret', (content, message) => {
   expect(errorOf(content)).toMatch(message);
 });
@@ -130,11 +141,13 @@ test.each(['docs/guides/machines.md', 'docs/reference/command.md'])('the files i
 });
 
 test.each(['~/quorate', `\${STATE}/data`, '$HOME/data'])(
-  'the path %s is refused unless it exists',
+  'the path %s is refused unless it has content',
   (directory) => {
     const content = { ...valid, storage: { directory } };
     expect(errorOf(content)).toMatch(/storage.directory: .* are not expanded/);
     mkdirSync(join(folder, directory), { recursive: true });
+    expect(errorOf(content)).toMatch(/not expanded/);
+    writeFileSync(join(folder, directory, 'cluster.json'), '');
     expect(errorOf(content)).toBe('accepted');
   },
 );

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { afterAll, expect, test } from 'vitest';
 import { Resident } from './command.ts';
 
@@ -59,7 +59,7 @@ function flip(path: string, at: number): void {
 const firstIn = (folder: string): string => join(folder, readdirSync(folder).sort()[0] as string);
 
 test('data of the first release is shown; its damage is named, and the rest still shown', async () => {
-  const directory = copyOf('consensus/test/cluster/stored-data/8056aac/raft', 'released');
+  const directory = copyOf('cluster/test/stored-data/8056aac/raft', 'released');
   const whole = await inspect(directory);
   expect(whole.status).toBe(0);
   expect(whole.text).toMatch(
@@ -84,7 +84,7 @@ test('data of the first release is shown; its damage is named, and the rest stil
 
 test('a cluster that runs is shown with its named groups, and goes on', async () => {
   const directory = join(root, 'running');
-  const stateMachine = pathToFileURL(join(packages, 'consensus/test/cluster/machines/ledger.mjs'));
+  const stateMachine = pathToFileURL(join(packages, 'cluster/test/machines/ledger.mjs'));
   await using cluster = await Cluster.start({ nodes: 1, storage: { directory } });
   const name = 'long-'.repeat(25);
   const group = await cluster.openGroup(name, { stateMachine, timeoutMs: 30_000 });
@@ -110,14 +110,14 @@ test('a cluster that runs is shown with its named groups, and goes on', async ()
 });
 
 test('an upgraded cluster is shown in the epoch of its nodes, which cluster.json does not name', async () => {
-  expect(await inspect(copyOf('consensus/test/cluster/stored-data/record-3', 'upgraded'))).toEqual({
+  expect(await inspect(copyOf('cluster/test/stored-data/record-3', 'upgraded'))).toEqual({
     status: 0,
     text: expect.stringMatching(/Epoch 2: raft on a In use .* 0 2 raft 2 1 .* placed 2 raft 2 1 .*No damage/),
   });
 });
 
 test.each(['raft', 'multi-paxos'])('logs with marks are shown, %s', async (algorithm) => {
-  expect(await inspect(copyOf(`consensus/test/cluster/stored-data/marks/${algorithm}`, algorithm))).toEqual({
+  expect(await inspect(copyOf(`cluster/test/stored-data/marks/${algorithm}`, algorithm))).toEqual({
     status: 0,
     text: expect.stringMatching(new RegExp(`Node c, a member.* 0 2 ${algorithm} 1 1 108 .*No damage`)),
   });

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Locks } from '@quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { batchArguments } from '../src/lock/windows-command.ts';

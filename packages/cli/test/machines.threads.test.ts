@@ -4,11 +4,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { clientSecretOf, newSecret } from '@quorate/core/internal';
 import { Jobs, Kv } from '@quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { release } from '../../consensus/src/format/release.ts';
+import { release } from '../../core/src/release.ts';
 import { Folder, freeAddresses, get, patient } from './command.ts';
 
 const slowly = { timeoutMs: 60_000 };
@@ -163,7 +163,7 @@ test('a member runs the actors and the tasks that its file names', async () => {
   const folder = new Folder();
   const [a = ''] = await freeAddresses(1);
   const secret = newSecret();
-  const actor = `import { defineServiceActor } from '${moduleOf('consensus')}';
+  const actor = `import { defineServiceActor } from '${moduleOf('cluster')}';
     export default defineServiceActor(() => ({ receive: (message) => message.toUpperCase() }));`;
   folder.write('shout.mjs', actor);
   folder.write(

@@ -2,15 +2,15 @@
 // @module-tag nightly
 /**
  * The shell blocks of the guide on several machines, of the runbook and of the page on members, run by bash against
- * `quorate serve` processes on loopback. Each is named by its first line; `tidy/documents.test.ts` finds those left out.
+ * `quorate serve` processes on loopback. Each is named by its first line; `test/repository/documents.test.ts` finds those left out.
  */
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Files, Kv } from '@quorate/services';
 import { expect, test, vi } from 'vitest';
-import { shellBlocks } from '../../../tidy/shell-blocks.ts';
+import { shellBlocks } from '../../../test/repository/shell-blocks.ts';
 import { Folder, freeAddresses, get, patient, type Run } from './command.ts';
 
 const root = join(import.meta.dirname, '../../..');

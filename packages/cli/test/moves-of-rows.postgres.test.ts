@@ -2,7 +2,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { RealPostgres } from '../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { RealPostgres } from '../../storage/test/stores/postgres/real-postgres.ts';
 import { Folder } from './command.ts';
 
 /** Copies of one actor, with timers in no order. */

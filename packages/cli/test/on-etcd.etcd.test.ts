@@ -1,11 +1,11 @@
 /** The command with `storage.etcd` in its configuration file, against a real etcd that demands a password. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { ledgerUrl, machineUrl } from '../../consensus/test/cluster/running-cluster.ts';
-import { patient, RealEtcd } from '../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { ledgerUrl, machineUrl } from '../../cluster/test/running-cluster.ts';
+import { patient, RealEtcd } from '../../storage/test/stores/etcd/real-etcd.ts';
 import { Folder } from './command.ts';
 
 test('a data command with a newer state machine does not upgrade the data', async () => {

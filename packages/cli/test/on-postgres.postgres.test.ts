@@ -1,13 +1,9 @@
 /** The command with `storage.postgres` in its configuration file, against a real PostgreSQL. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv } from '@quorate/services';
 import { expect, test, vi } from 'vitest';
-import {
-  password,
-  patient,
-  RealPostgres,
-} from '../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { password, patient, RealPostgres } from '../../storage/test/stores/postgres/real-postgres.ts';
 import { Folder } from './command.ts';
 
 test('schema, restore, status, inspect, serve, the console, keys and backup work from one file', async () => {

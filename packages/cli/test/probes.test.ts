@@ -1,4 +1,4 @@
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { expect, onTestFinished, test } from 'vitest';
 import { serveProbes } from '../src/serve/probes.ts';
 import { freeAddresses } from './command.ts';

@@ -3,7 +3,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, type CodedError } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
+import type { CodedError } from '@quorate/consensus';
 import { newSecret } from '@quorate/core/internal';
 import { Files, Kv, Locks } from '@quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv } from '@quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Folder, freeAddresses, get, patient } from './command.ts';

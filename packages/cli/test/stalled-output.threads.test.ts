@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
 import { Folder, program } from './command.ts';
@@ -38,7 +38,7 @@ test('a member serves with a full log, and an export fails on a full disk or a s
 
 test('a member whose own module prints to a stopped terminal serves, and ends at a signal', async () => {
   const folder = new Folder();
-  const ledger = new URL('../../consensus/test/cluster/machines/ledger.mjs', import.meta.url);
+  const ledger = new URL('../../cluster/test/machines/ledger.mjs', import.meta.url);
   folder.write(
     'machine.mjs',
     `console.log('out'); console.error('error'); export { default } from '${ledger}';`,

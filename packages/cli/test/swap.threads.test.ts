@@ -2,11 +2,11 @@
 /** `quorate swap`, and the warning of an app whose option names another algorithm. */
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import { newSecret } from '@quorate/core/internal';
 import { Kv } from '@quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ledgerUrl, machineUrl } from '../../consensus/test/cluster/running-cluster.ts';
+import { ledgerUrl, machineUrl } from '../../cluster/test/running-cluster.ts';
 import { Folder, freeAddresses, patient } from './command.ts';
 
 const limits = { timeoutMs: 60_000 };

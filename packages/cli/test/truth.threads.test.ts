@@ -4,8 +4,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { Locks } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
 import { Folder, patient, program } from './command.ts';
@@ -70,8 +70,9 @@ test('no option of a command under a lock is lost in silence', () =>
     ['lock name job -h db1', 2, 'put -- before'],
     ['lock name job --version 1.2', 2, 'put -- before'],
     ['lock name --unknown -- job -h', 2, 'unknown option'],
-    ['lock name --directory absent job --json', 1, 'warning: --json is read by quorate'],
-    ['lock name --directory absent npm test -- -u', 1, 'warning: -- is read by quorate'],
+    ['lock name --directory absent job --json', 2, 'To pass --json on to it, put -- before'],
+    ['lock name --directory absent npm test -- -u', 2, 'To pass -- on to it, put -- before'],
+    ['lock name --directory absent job today', 1, 'absent'],
   ]));
 
 test('a command that SIGINT cuts short dies of it, after it has cleaned up', async () => {

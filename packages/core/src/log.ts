@@ -1,7 +1,7 @@
 /** All messages for operators go through a {@link Log}. */
-import { callApart } from './call-apart.ts';
-import { errorToData } from './coded-error.ts';
-import { isError } from './portable.ts';
+import { callApart } from './async/call-apart.ts';
+import { errorToData } from './errors/coded-error.ts';
+import { isError } from './errors/portable.ts';
 
 /** The structured fields of a log line. They must be plain data that is safe to print and to send to another thread. */
 export type LogFields = Readonly<Record<string, unknown>>;

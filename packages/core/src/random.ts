@@ -1,5 +1,5 @@
 /** Seeded random numbers, which make a run reproducible. */
-import { invariant } from './invariant.ts';
+import { invariant } from './errors/invariant.ts';
 
 /** A stream of pseudo-random numbers. The same seed gives the same stream on every machine. */
 export interface Random {

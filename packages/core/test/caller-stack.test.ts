@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { withCaller } from '../src/caller-stack.ts';
-import { CodedError } from '../src/coded-error.ts';
+import { withCaller } from '../src/errors/caller-stack.ts';
+import { CodedError } from '../src/errors/coded-error.ts';
 
 test('of the calls that fail together, only a thousand capture a stack', async () => {
   const error = Object.assign(new CodedError('ERR_STOPPED', 'stopped', {}), { stack: 'stopped' });

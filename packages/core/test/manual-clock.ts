@@ -1,5 +1,5 @@
 /** A clock that a test moves: time passes only in `advance`, and deferred work runs in `settle`. */
-import type { Clock, Timer } from '../src/clock.ts';
+import type { Clock, Timer } from '../src/async/clock.ts';
 
 export interface ManualClock extends Clock {
   /** Timers that have neither fired nor been cancelled. */

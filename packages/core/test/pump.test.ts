@@ -1,7 +1,7 @@
 /** The pump loses no wake-up, keeps deferred calls in order, and lets the event loop run. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { bellBits, markFilled, Pump, ringBell } from '../src/pump.ts';
+import { bellBits, markFilled, Pump, ringBell } from '../src/async/pump.ts';
 
 /** A pump on an event loop that the test runs by hand. Its first slice has just begun. */
 function setUp(pollMs = 0) {

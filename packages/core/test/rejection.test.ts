@@ -1,6 +1,6 @@
 import { expect, expectTypeOf, test } from 'vitest';
-import { CodedError, errorFromData, errorToData } from '../src/coded-error.ts';
-import { defineRejection, InvalidInput, isRejection } from '../src/rejection.ts';
+import { CodedError, errorFromData, errorToData } from '../src/errors/coded-error.ts';
+import { defineRejection, InvalidInput, isRejection } from '../src/errors/rejection.ts';
 
 const OverLimit = defineRejection<{ cents: number }>('OVER_LIMIT');
 const thrown = new OverLimit('Too much.', { cents: 5 });

@@ -162,6 +162,7 @@ test.each([
   ['idle', ['answered', 'stopped 1']],
   ['renewed', ['answered', 'stopped 2']],
   ['renewed behind a call that nobody awaits', ['answered', 'answered', 'stopped 2']],
+  ['left with tells that outlast a stop', ['answered', expect.any(String), 'counted 25, idle rarely']],
   ['stuck in a start', ['answered', 'idle with 1 thread', 'stopped 0']],
   ['stuck in a native call', ['answered', 'ERR_ASK_TIMEOUT', 'idle with 1 thread', 'stopped 0']],
   ['broken', ['answered', 'ERR_STOPPED', 'ERR_DEAD_LETTER', 'stopped 0']],

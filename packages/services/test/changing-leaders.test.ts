@@ -3,10 +3,11 @@
  * Operations that stay open through many changes of leader and restarts. One failover shows neither a cache that a
  * returning leader has kept from its earlier reign, nor state that is rebuilt wrongly from state that was itself rebuilt.
  */
-import { type Cluster, defineStateMachine } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
-import { databaseService } from '@quorate/consensus/sql/internal';
+import type { Cluster } from '@quorate/cluster';
+import { defineStateMachine } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
+import { Database } from '@quorate/sql';
+import { databaseService } from '@quorate/sql/internal';
 import { expect, test } from 'vitest';
 import { oneInCi } from '../../core/test/ci-sample.ts';
 import { upTo } from '../../core/test/sequences.ts';

@@ -1,5 +1,5 @@
 /** A service that `await using` has ended, or whose cluster it has, says so. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { AvailableKv, Files, Jobs, Kv, Locks, Names } from '@quorate/services';
 import { expect, test } from 'vitest';
 

@@ -1,7 +1,7 @@
 /** The quick proof that an installation works: each service on real threads and disks, with a leader killed. */
-import { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster } from '@quorate/cluster';
 import { AvailableKv, Files, Jobs, Kv, Locks, Names } from '@quorate/services';
+import { Database } from '@quorate/sql';
 import { expect, test } from 'vitest';
 import { accountModule, openAccounts } from './actors/open-accounts.ts';
 import { Children } from './processes/child.ts';

@@ -1,5 +1,5 @@
 /** A client whose calls a test can hold back or lose one by one, and keys in chosen shards. */
-import type { GroupSource } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster';
 import type { Kv } from '@quorate/services';
 import { BatchReader } from '../src/format/command-batch.ts';
 import { type Command, commandKind, type Query } from '../src/format/message.ts';

@@ -1,9 +1,10 @@
 // @module-tag slow
 /** After a crash, a start repeats only a bounded time of slow commands, however few bytes they have. */
-import { type Cluster, defineStateMachine } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
-import { databaseService } from '@quorate/consensus/sql/internal';
+import type { Cluster } from '@quorate/cluster';
+import { defineStateMachine } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
+import { Database } from '@quorate/sql';
+import { databaseService } from '@quorate/sql/internal';
 import { describe, expect, test } from 'vitest';
 import { DurableActors, defineDurableActor } from '../src/index.ts';
 import { type Way, ways } from './actors/ways.ts';

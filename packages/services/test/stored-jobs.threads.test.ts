@@ -2,7 +2,7 @@
 /** The jobs that releases have stored continue: see `write-lost-workers.mjs` and `write-awaited-jobs.mjs` in `stored-data`. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Jobs } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { Children } from './processes/child.ts';

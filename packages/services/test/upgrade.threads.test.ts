@@ -3,7 +3,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv, Locks, servicesGroupName } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
 import { callVersions, newestVersionIn } from '../src/format/versions.ts';

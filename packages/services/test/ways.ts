@@ -1,7 +1,7 @@
 /** The ways to run that use directories. Each gives the options of its processes. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { freeAddresses } from '../../../examples/machines/members.ts';
 import type { Deploy } from './auctions/closing-auctions.ts';
 

@@ -1,13 +1,13 @@
 /** The pool of handler threads under conditions that a simulated process does not have. */
 import { silentLog } from '@quorate/core';
 import { expect, test } from 'vitest';
-import { HandlerPool, handlerThreads } from '../../consensus/src/platform/handlers/handler-pool.ts';
+import { HandlerPool, handlerThreads } from '../../consensus/src/handlers/handler-pool.ts';
 import {
   handlerServerKey,
   markProgress,
   newProgress,
   progressAt,
-} from '../../consensus/src/platform/handlers/handler-thread.ts';
+} from '../../consensus/src/handlers/handler-thread.ts';
 import { World } from '../src/world/world.ts';
 
 /** No handler of this pool ever returns. */

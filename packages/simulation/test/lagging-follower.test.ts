@@ -1,6 +1,7 @@
 // @module-tag slow
 /** No client notices that a follower applies at its tick. Ticks are a second apart, so that waiting for one would show. */
-import { type Cluster, defineStateMachine, NotYet } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
+import { defineStateMachine, NotYet } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import { World } from '../src/world/world.ts';
 

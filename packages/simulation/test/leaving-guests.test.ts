@@ -1,7 +1,10 @@
 // @module-tag slow
 /** A guest whose links close costs the nodes nothing afterwards, and one that reconnects is served in full. */
+
+import { encodeBackupRequest } from '@quorate/cluster/format/backup-message';
 import { defineStateMachine, NotYet } from '@quorate/consensus';
-import { encodeBackupRequest, encodeReplicaMessage, replicaActorName } from '@quorate/consensus/internal';
+import { encodeReplicaMessage } from '@quorate/consensus/format/message-codec';
+import { replicaActorName } from '@quorate/consensus/format/names';
 import type { NodeId, NodeRuntime } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { upTo } from '../../core/test/sequences.ts';

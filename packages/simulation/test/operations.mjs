@@ -1,23 +1,15 @@
 /** One cluster is backed up, restored, split, recovered and moved to etcd, all on simulated machines, and keeps its data. */
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
-import {
-  Cluster,
-  defineServiceActor,
-  defineStateMachine,
-  restoreTables,
-  SortedMap,
-  snapshotTables,
-} from '@quorate/consensus';
-import {
-  inspectDirectoryOn,
-  inspectPrefix,
-  observerOf,
-  readStoredCluster,
-  recover,
-  requireMemory,
-  split,
-} from '@quorate/consensus/internal';
+import { Cluster, defineServiceActor } from '@quorate/cluster';
+import { inspectDirectoryOn } from '@quorate/cluster/maintenance/inspection/inspect-directory';
+import { readStoredCluster } from '@quorate/cluster/maintenance/inspection/stored-cluster';
+import { recover } from '@quorate/cluster/maintenance/move/recover';
+import { split } from '@quorate/cluster/maintenance/move/split';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
+import { requireMemory } from '@quorate/cluster/node/memory/service-memory';
+import { inspectPrefix } from '@quorate/cluster/store/inspect-prefix';
+import { defineStateMachine, restoreTables, SortedMap, snapshotTables } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
 
 const names = defineStateMachine({ version: 1 }, () => {

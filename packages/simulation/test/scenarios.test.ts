@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
  * Plays every scenario under every protocol that it names: all expectations hold, and the output is that of the
- * transcript. The guards of `planted-guards.test.ts` stay in, so this is also its counter-check.
+ * transcript. The guards of `planted-guards.mocking.test.ts` stay in, so this is also its counter-check.
  * `quorate-bench sim --scenario NAME --rewrite` writes the output anew.
  */
 import { describe, expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /** Actors on every node of a simulated cluster. */
-import { defineServiceActor, defineStateMachine } from '@quorate/consensus';
+import { defineServiceActor } from '@quorate/cluster';
+import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { simulateCluster } from '../src/index.ts';
 

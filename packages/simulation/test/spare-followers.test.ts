@@ -1,6 +1,7 @@
 // @module-tag slow
 /** Only an `eventual` read notices that a follower is spare. The heartbeat is long, so that waiting for it would show. */
-import { type Cluster, type ClusterOptions, defineStateMachine } from '@quorate/consensus';
+import type { Cluster, ClusterOptions } from '@quorate/cluster';
+import { defineStateMachine } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import { World } from '../src/world/world.ts';
 

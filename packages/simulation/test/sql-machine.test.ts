@@ -1,6 +1,6 @@
 // @module-tag slow
 /** What an SQL state machine gets from its replica: upgrades, time and wake-ups. */
-import { defineSqlMachine, type Sql } from '@quorate/consensus/sql';
+import { defineSqlMachine, type Sql } from '@quorate/sql';
 import { expect, test } from 'vitest';
 import type { WorkloadCluster } from '../src/workload/workload-cluster.ts';
 import { patient, playInside } from './placed-workloads.ts';

@@ -1,5 +1,6 @@
 /** A start warns of a stored setting only if the app has passed another value for it. */
-import { type ClusterOptions, defineStateMachine } from '@quorate/consensus';
+import type { ClusterOptions } from '@quorate/cluster';
+import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { World } from '../src/world/world.ts';
 import { directory } from './ways.ts';

@@ -1,5 +1,6 @@
 /** A few calls cause few ticks, and a custom protocol still gets all that it may rely on. */
-import { type Cluster, defineStateMachine, raft } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
+import { defineStateMachine, raft } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import type { Process } from '../src/world/process.ts';
 import { World } from '../src/world/world.ts';

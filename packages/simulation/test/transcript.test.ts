@@ -1,8 +1,12 @@
 /** The scenario language: how transcripts are read, and that playing one finds what does not hold. */
 import { describe, expect, test } from 'vitest';
-import { decodedFile } from '../src/history/decoded-text.ts';
 import { firstDifference, playTranscript } from '../src/scenario/play.ts';
-import { parseTranscript, renderTranscript, type Transcript } from '../src/scenario/transcript.ts';
+import {
+  decodeTranscript,
+  parseTranscript,
+  renderTranscript,
+  type Transcript,
+} from '../src/scenario/transcript.ts';
 import { commandForms } from '../src/scenario/vocabulary.ts';
 
 const opening = '# 0. A title\n# Source: nowhere\n# Protocols: raft\n#\n# A story.\n\n';
@@ -32,7 +36,6 @@ describe('a transcript', () => {
   });
 
   const clean = `${opening}cluster a\nlead a\n----\nä leads\n`.replace('raft', 'raft, multi-paxos');
-  const utf16 = (text: string) => Buffer.from(text, 'utf16le');
   const meaning = ({ title, source, protocols, blocks }: Transcript) => [
     [title, source, protocols],
     blocks.map(({ commands, output }) => [commands.map(({ text }) => text), output]),
@@ -42,14 +45,12 @@ describe('a transcript', () => {
     ['CRLF', clean.replaceAll('\n', '\r\n')],
     ['CR', clean.replaceAll('\n', '\r')],
     ['a byte-order mark', `\uFEFF${clean}`],
-    ['UTF-16', utf16(`\uFEFF${clean.replaceAll('\n', '\r\n')}`)],
-    ['big-endian UTF-16 without a mark', utf16(clean).swap16()],
     ['spaces at the ends of lines', clean.replaceAll('\n', ' \t\n')],
     ['empty lines around it and in its opening', `\n\n${clean.replace('# Protocols', '\n# Protocols')}\n\n`],
     ['empty lines around a separator', clean.replace('----', '\n----\n')],
     ['no space after a comma', clean.replace('raft, ', 'raft,')],
   ])('with %s reads like a clean one', (_, saved) => {
-    const read = parseTranscript('00-test', decodedFile(Buffer.from(saved)));
+    const read = decodeTranscript('00-test', Buffer.from(saved));
     expect(meaning(read)).toEqual(meaning(parseTranscript('00-test', clean)));
     expect(read.protocols).toEqual(['raft', 'multi-paxos']);
   });
@@ -63,9 +64,10 @@ describe('a transcript', () => {
     ],
     ['a command for an unknown protocol', clean.replace('lead a', '[Raft] lead a'), /"Raft"; allowed/],
     ['a separator that would end it early', `${clean}\n----\n\nput x 1\n`, /line 12: "----" does not follow/],
-    ['text in Latin-1', Buffer.from(clean, 'latin1'), /line 10 is not text in UTF-8/],
+    ['text in Latin-1', Buffer.from(clean, 'latin1'), /00-test.* save it as UTF-8/],
+    ['text in UTF-16', Buffer.from(opening, 'utf16le'), /00-test.* save it as UTF-8/],
   ])('with %s is rejected', (_, saved, message) => {
-    expect(() => parseTranscript('00-test', decodedFile(Buffer.from(saved)))).toThrow(message);
+    expect(() => decodeTranscript('00-test', Buffer.from(saved))).toThrow(message);
   });
 
   test('without a source is refused', () => {

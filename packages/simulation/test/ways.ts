@@ -1,5 +1,5 @@
 /** The four ways to run, for simulated machines. */
-import type { ClusterOptions } from '@quorate/consensus';
+import type { ClusterOptions } from '@quorate/cluster';
 
 export const directory = '/data';
 export const nodes = { a: 'a:7400', b: 'b:7400', c: 'c:7400' };

@@ -1,6 +1,7 @@
 // @module-tag slow
 /** The real `Cluster` runs on the simulated platform in each of the four ways, and a seed repeats its run. */
-import { type Cluster, type ClusterOptions, defineStateMachine } from '@quorate/consensus';
+import type { Cluster, ClusterOptions } from '@quorate/cluster';
+import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { World } from '../src/world/world.ts';
 import { type Ledger, ledger, patient } from './on-etcd/ledger.ts';

@@ -1,5 +1,5 @@
 /** Counters in a table of 10,000 rows without an index, so that each update scans it. */
-import { defineSqlMachine } from '@quorate/consensus/sql';
+import { defineSqlMachine } from '@quorate/sql';
 
 const table = `create table counters as
   with recursive n(i) as (select 0 union all select i + 1 from n where i < 9999)

@@ -3,8 +3,8 @@
  * takes two readings.
  */
 
-import type { Cluster } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+import type { Cluster } from '@quorate/cluster';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { CodedError, printable } from '@quorate/core';
 import type { MessageCost, OperationCost } from './result.ts';
 import { groupedBy } from './samples.ts';

@@ -1,5 +1,5 @@
 /** Finds the slow syncs of a run, and the outages that they explain. */
-import type { Observer } from '@quorate/consensus/internal';
+import type { Observer } from '@quorate/cluster/monitoring/observer';
 import { type Clock, CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { outageMin } from './outages.ts';

@@ -5,7 +5,7 @@
 
 import { build, type Histogram } from 'hdr-histogram-js';
 import { failedMs, rankOf, storedLatencies } from './latencies.ts';
-import type { FiguresDuring, LatencyPercentile, LatencySummary } from './result.ts';
+import type { BriefLatency, LatencyPercentile, LatencySummary } from './result.ts';
 
 const highestMicroseconds = 600_000_000;
 const percentiles = [1, 10, 25, 50, 75, 90, 95, 98, 99, 99.5, 99.8, 99.9, 99.95, 99.99];
@@ -76,7 +76,7 @@ export class LatencyHistogram {
   }
 
   /** The two percentiles that a part of a run has. */
-  briefSummary(): Pick<FiguresDuring, 'p50Ms' | 'p99Ms' | 'amongFailed'> {
+  briefSummary(): BriefLatency {
     return storedLatencies({ p50Ms: this.percentileMs(50), p99Ms: this.percentileMs(99) });
   }
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { arch, cpus, platform, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { release } from '@quorate/consensus/internal';
+import { release } from '@quorate/core/internal';
 import type { Machine, ResultContext } from './result.ts';
 
 function describeMachine(): Machine {

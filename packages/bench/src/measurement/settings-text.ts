@@ -1,6 +1,6 @@
 /** The settings of a measured cluster as text, for progress lines and results. */
 import { showCount } from '../platform/numbers.ts';
-import type { Layout, LinkDelay, RunResult, Simulated } from './result.ts';
+import type { Layout, LinkDelay, Links, RunResult, Simulated } from './result.ts';
 
 export function showLayout({ shards, replicas, span, preload }: Layout): string[] {
   return [
@@ -27,6 +27,16 @@ export function showStorage({
 export function showLinkDelay(delay: LinkDelay): string {
   const all = typeof delay === 'number' ? [delay] : delay.flatMap((row, at) => row.toSpliced(at, 1));
   return `links delayed by ${[...new Set([Math.min(...all), Math.max(...all)])].join(' to ')} ms`;
+}
+
+/** The regions, the delay, the jitter and the loss. Empty if the links were left as they are. */
+export function showLinks({ linkDelayMs, jitterMs, loss, regions }: Links): string[] {
+  return [
+    ...(regions === undefined ? [] : [`regions ${regions.join(', ')}`]),
+    ...(linkDelayMs === undefined ? [] : [showLinkDelay(linkDelayMs)]),
+    ...(jitterMs ? [`jitter up to ${jitterMs} ms`] : []),
+    ...(loss ? [`${+(loss * 100).toPrecision(6)} % loss`] : []),
+  ];
 }
 
 export function showElection({ electionTimeoutMs, heartbeatMs }: NonNullable<RunResult['timeouts']>): string {

@@ -1,7 +1,7 @@
 /**
  * Whether a cluster is whole: every node is up, follows the same leader, and has caught up.
  */
-import type { Cluster, ClusterStatus } from '@quorate/consensus';
+import type { Cluster, ClusterStatus } from '@quorate/cluster';
 import { type Clock, CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 

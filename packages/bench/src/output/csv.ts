@@ -2,13 +2,15 @@
 
 import { printable } from '@quorate/core';
 import { failedMs, latencyOf } from '../measurement/latencies.ts';
-import { longestOutageMs } from '../measurement/outages.ts';
+import { longestOutageMs, outagesOf } from '../measurement/outages.ts';
 import type { BenchResult, RunResult } from '../measurement/result.ts';
 import { simulatedNote } from '../measurement/settings-text.ts';
 import { failed } from '../platform/numbers.ts';
 import { workloadDefault } from '../workloads/kinds.ts';
 import type { Comparison } from './compare/comparison.ts';
-import { splitLatencies } from './figures.ts';
+import { splitLatencies, splitPartLatencies } from './figures.ts';
+import { runsWithTimeouts, seedOf } from './setup.ts';
+import { endless } from './spread.ts';
 
 type Cell = string | number | boolean | null | undefined;
 
@@ -37,22 +39,32 @@ function listed(cells: readonly Cell[]): string {
   return cells.map(plain).join(' ');
 }
 
-export function runsCsv({ runs, seed, commit, startedAt }: BenchResult): string {
+export function runsCsv(result: BenchResult): string {
+  const { seed, commit, startedAt } = result;
   return csvText(
-    runs.map((run) => ({
+    runsWithTimeouts(result).map((run) => ({
       ...conditionCells(run),
       ...figureCells(run),
-      seed: run.simulated?.seed ?? run.swept?.['seed'] ?? seed,
+      seed: seedOf(run, seed),
       commit,
       started_at: startedAt,
       simulated: run.simulated?.note,
       sync_ms: run.simulated?.syncMs,
-      ...Object.fromEntries(splitLatencies.map(({ name, of }) => [`${name.replace(' ', '_')}_ms`, of(run)])),
+      ...splitCells('', splitLatencies, (of) => of(run)),
       lease_reads: run.leaseReads,
       spare_followers: run.spareFollowers,
       ...breakdownCells(run),
       hand_over: run.handOverWhenSlow,
       ...beforeFaultsCells(run),
+      election_timeout_ms: run.timeouts?.electionTimeoutMs.join('-'),
+      heartbeat_ms: run.timeouts?.heartbeatMs,
+      jitter_ms: run.jitterMs,
+      loss: run.loss,
+      regions: run.regions?.join(' '),
+      zipf: run.zipf,
+      false_elections: run.falseElections,
+      ...outageCells(run),
+      ...kindCells(run),
     })),
   );
 }
@@ -128,6 +140,41 @@ function beforeFaultsCells({ beforeFaults }: RunResult): Record<string, Cell> {
     before_p50_ms: latencyOf(beforeFaults, 'p50Ms'),
     before_p99_ms: latencyOf(beforeFaults, 'p99Ms'),
   };
+}
+
+/** Each cell has a value for each outage. A fault can cause several, or none. */
+function outageCells({ faults }: RunResult): Record<string, Cell> {
+  const outages = faults.flatMap((fault, at) => outagesOf(fault).map((one) => ({ ...one, fault: at + 1 })));
+  return {
+    outages_ms: listed(outages.map(({ durationMs }) => durationMs ?? endless)),
+    outages_at_ms: listed(outages.map(({ atMs }) => atMs)),
+    outages_fault: listed(outages.map(({ fault }) => fault)),
+  };
+}
+
+function kindCells({ beforeFaults, faults, clientsAt = [] }: RunResult): Record<string, Cell> {
+  return {
+    ...splitCells('before_', splitPartLatencies, (of) => of(beforeFaults)),
+    ...splitCells('during_', splitPartLatencies, (of) => listed(faults.map(({ during }) => of(during)))),
+    ...splitCells('affected_', splitPartLatencies, (of) =>
+      listed(faults.map(({ affected }) => of(affected))),
+    ),
+    affected_ok_per_second: listed(faults.map(({ affected }) => affected?.throughputPerSecond)),
+    affected_longest_ms: listed(faults.map(({ affected }) => affected?.longestWaitMs)),
+    affected_stalled: listed(faults.map(({ affected }) => affected?.stalled)),
+    ...splitCells('clients_', splitLatencies, (of) => listed(clientsAt.map(of))),
+  };
+}
+
+/** A cell such as `before_write_p50_ms` for each kind and percentile. */
+function splitCells<Figure>(
+  prefix: string,
+  latencies: readonly { readonly name: string; readonly of: Figure }[],
+  cellOf: (of: Figure) => Cell,
+): Record<string, Cell> {
+  return Object.fromEntries(
+    latencies.map(({ name, of }) => [`${prefix}${name.replace(' ', '_')}_ms`, cellOf(of)]),
+  );
 }
 
 export function comparisonCsv({ pairs, caveats }: Comparison): string {

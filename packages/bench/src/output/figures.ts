@@ -8,6 +8,7 @@ import { blindSpotMs, isOfDisk, longestOutageMs, outagesOf } from '../measuremen
 import type {
   ConflictCounts,
   FaultRecord,
+  LatencyByKind,
   Machine,
   MigrationRecord,
   RunResult,
@@ -17,7 +18,7 @@ import type {
 import {
   showElection,
   showLayout,
-  showLinkDelay,
+  showLinks,
   showStorage,
   showWarmUp,
 } from '../measurement/settings-text.ts';
@@ -129,7 +130,7 @@ export function showConditions(run: RunResult, load = showLoad(run)): string {
     ...(run.processes === undefined ? [] : [`${run.processes} processes`]),
     ...showLayout({ replicas, preload }),
     ...(run.runningCluster ? ['running cluster'] : showStorage(run)),
-    ...(run.linkDelayMs === undefined ? [] : [showLinkDelay(run.linkDelayMs)]),
+    ...showLinks(run),
     ...(run.timeouts === undefined ? [] : [showElection(run.timeouts)]),
     load,
     ...(run.clientsAt ? [`from each of ${run.clientsAt.map(({ at }) => at).join(', ')}`] : []),
@@ -155,9 +156,10 @@ function showHandOver({ handOverWhenSlow, linkDelayMs, faults }: RunResult): str
 
 /** `16 B values · 1,000 keys · writes only`, or what the workload says of itself. */
 export function showOperations(
-  run: Pick<RunResult, 'workload' | 'payloadBytes' | 'keys' | 'reads' | 'consistency'>,
+  run: Pick<RunResult, 'workload' | 'payloadBytes' | 'keys' | 'zipf' | 'reads' | 'consistency'>,
 ): string {
-  const keys = `${showCount(run.keys)} ${run.keys === 1 ? 'key' : 'keys'}`;
+  const choice = run.zipf === undefined ? '' : `, Zipfian ${run.zipf}`;
+  const keys = `${showCount(run.keys)} ${run.keys === 1 ? 'key' : 'keys'}${choice}`;
   const reads =
     run.reads === 0 ? 'writes only' : `${+(run.reads * 100).toFixed(1)} % reads, ${run.consistency}`;
   return (
@@ -172,16 +174,33 @@ export function isMixed({ readLatencyMs, writeLatencyMs }: SplitLatency): boolea
   return latencyOf(readLatencyMs, 'p50') !== null && latencyOf(writeLatencyMs, 'p50') !== null;
 }
 
+/** The slices of results up to 0.8.0 have only the mix. */
+export function isSplitOverTime(run: RunResult): boolean {
+  return isMixed(run) && run.slices.some(({ writes }) => writes);
+}
+
+export const kinds = ['write', 'read'] as const;
+export type Kind = (typeof kinds)[number];
+
 /** The figures that are shown for a mixed load, such as `write p50`. */
-export const splitLatencies = (['write', 'read'] as const).flatMap((kind) =>
+export const splitLatencies = kinds.flatMap((kind) =>
   (['p50', 'p99'] as const).map((percentile) => ({
     name: `${kind} ${percentile}`,
     of: (row: SplitLatency) => latencyOf(row[`${kind}LatencyMs`], percentile),
   })),
 );
 
+/** The same figures for a part of a run, such as a fault. */
+export const splitPartLatencies = kinds.flatMap((kind) =>
+  (['p50', 'p99'] as const).map((percentile) => ({
+    name: `${kind} ${percentile}`,
+    of: (part: LatencyByKind | undefined) => latencyOf(part?.[`${kind}s`], `${percentile}Ms`),
+  })),
+);
+
 /** What a run adds to its figures, a line for each. */
 export function findingsOf(run: RunResult): string[] {
+  const { falseElections } = run;
   const { registerRatio, baseline, conflicts, migration, audit, faults, runningCluster, shards = 1 } = run;
   return [
     ...(registerRatio === undefined
@@ -190,14 +209,10 @@ export function findingsOf(run: RunResult): string[] {
     ...(baseline === undefined
       ? []
       : [`${showShare(baseline.ratio)} of the rate with ${showLayout(baseline).join(', ')}`]),
-    ...(run.leaseReads && run.linkDelayMs !== undefined
-      ? [
-          "a read from the leader's lease skips the links; to model separate machines, add :lease=off to the algorithm",
-        ]
-      : []),
     ...(runningCluster && faults.length === 0 ? ['no outage was seen after the warm-up'] : []),
     ...(runningCluster?.keysRemoved ? [`the keys under ${runningCluster.prefix} were removed`] : []),
     ...leaderLines(run),
+    ...(falseElections ? [`${falseElections} false ${falseElections === 1 ? 'election' : 'elections'}`] : []),
     ...conflictLines(conflicts),
     ...migrationLines(migration),
     ...(audit === undefined ? [] : [showAudit(audit)]),

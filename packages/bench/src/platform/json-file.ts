@@ -1,5 +1,6 @@
 /** Reads a JSON file that a command has written, and checks its shape. */
 import { CodedError } from '@quorate/core';
+import { isRecord } from '@quorate/core/internal';
 import { readTextFile } from './text-file.ts';
 
 /** A longer text cannot be one string. */
@@ -45,9 +46,9 @@ export const optional =
 
 export function object(shape: Readonly<Record<string, Check>>): Check {
   return (value) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return '';
+    if (!isRecord(value)) return '';
     for (const [name, check] of Object.entries(shape)) {
-      const wrong = check((value as Record<string, unknown>)[name]);
+      const wrong = check(value[name]);
       if (wrong !== undefined) return `.${name}${wrong}`;
     }
     return undefined;

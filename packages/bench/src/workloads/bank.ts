@@ -5,7 +5,9 @@
  * Every transfer is between an even and an odd account, which are on one shard or on two. So both spans make the same
  * transfers.
  */
+
 import { seededRandom } from '@quorate/core';
+import { keyChoice } from '../measurement/load/key-choice.ts';
 import { countError, outcomeOfError, type Workload } from '../measurement/load/workload.ts';
 import { type Account, BankAuditor } from './bank-auditor.ts';
 import { CountedTransactions, type KeyAccess, type TransactionalStore } from './counted-transactions.ts';
@@ -49,6 +51,7 @@ interface BankOperation {
 export function bankLoad(store: TransactionalStore, settings: WorkloadSettings): Load {
   const branches = branchCount(settings.keys);
   const random = seededRandom(settings.seed).fork('operations');
+  const nextBranch = keyChoice(branches, settings.zipf, random);
   const transactions = new CountedTransactions(store, settings.timeoutMs);
   const auditor = new BankAuditor(branches);
   const errors = new Map<string, number>();
@@ -58,7 +61,7 @@ export function bankLoad(store: TransactionalStore, settings: WorkloadSettings):
 
   const workloadOf = (audits: number): Workload<BankOperation> => ({
     next() {
-      const branch = random.below(branches);
+      const branch = nextBranch();
       if (random.chance(audits)) return { branch };
       const from = random.below(branchSize);
       const to = (from + 1 + 2 * random.below(branchSize / 2)) % branchSize;

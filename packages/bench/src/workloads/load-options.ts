@@ -1,4 +1,5 @@
 /** The options of the command line that choose a workload and shape its load. Several commands share them. */
+import { optionInvalid } from '@quorate/core';
 import { Option } from 'commander';
 import { payloadBytesMin, textBytesMin } from '../measurement/load/register-command.ts';
 import { warmUpMsDefault } from '../measurement/measure-load.ts';
@@ -41,6 +42,18 @@ export const operationOptions = () => [
 export function operationSettings({ payload, keys, reads, cas, timeout }: OperationFlags) {
   return { payloadBytes: payload, keys, reads, compareAndSets: cas, timeoutMs: timeout };
 }
+
+const zipfMax = 5;
+
+export const zipfOption = () =>
+  option(
+    '--zipf <exponent>',
+    'choose keys by a Zipfian distribution, such as 0.99 (default: 0, all alike)',
+    (name, text) => {
+      if (/^\d*\.?\d+$/.test(text) && Number(text) <= zipfMax) return Number(text);
+      throw optionInvalid(name, text, `a number from 0 to ${zipfMax}`);
+    },
+  );
 
 export const runDurationOption = (byDefault: string) =>
   option('--duration <time>', 'duration of each run, excluding warm-up', time(500, 3_600_000), byDefault);

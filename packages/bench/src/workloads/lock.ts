@@ -1,8 +1,10 @@
 /** The workload `lock`: an operation acquires one of the locks, holds it for a turn of the event loop, and releases it. */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Clock, seededRandom, systemClock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Locks } from '@quorate/services';
+import { keyChoice } from '../measurement/load/key-choice.ts';
 import { countError, outcomeOfError } from '../measurement/load/workload.ts';
 import { ExclusionMonitor, type Grant } from './exclusion-monitor.ts';
 import { type Load, unhurried, type WorkloadKind, type WorkloadSettings } from './kind.ts';
@@ -47,6 +49,7 @@ export async function lockLoad(
 ): Promise<Load> {
   await (await locks.acquire('first', unhurried)).release();
   const random = seededRandom(settings.seed).fork('operations');
+  const nextKey = keyChoice(settings.keys, settings.zipf, random);
   // Simulated time has no turns of the event loop.
   const hold = clock === systemClock ? nextTurn : () => pause(clock, 0.05);
   const monitor = settings.isRecorded ? new ExclusionMonitor() : undefined;
@@ -54,7 +57,7 @@ export async function lockLoad(
   const errors = new Map<string, number>();
   return {
     operations: {
-      next: () => lockName(random.below(settings.keys)),
+      next: () => lockName(nextKey()),
       async ask(name: string) {
         const lock = await locks.acquire(name, options);
         monitor?.entered(name, lock);

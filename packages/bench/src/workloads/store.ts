@@ -1,5 +1,5 @@
 /** Opens the store that all services of a cluster share, and finds the groups of its shards. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { Kv, servicesGroupName } from '@quorate/services';
 import type { Layout } from '../measurement/result.ts';
 import { type LoadedGroup, unhurried } from './kind.ts';

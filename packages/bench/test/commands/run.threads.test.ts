@@ -279,6 +279,7 @@ test('--faults list prints each with a sentence, and runs nothing', () => {
     'quorum-loss',
     'constrained-election',
     'chained',
+    'region-loss',
     'slow-links',
     'slow-disk',
     'slow-process',

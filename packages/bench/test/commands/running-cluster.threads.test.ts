@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv } from '@quorate/services';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BenchResult } from '../../dist/index.js';

@@ -8,7 +8,7 @@ import { startBench, temporaryDirectory } from '../start-bench.ts';
 /** Raft under another name. */
 function ownProtocol(name = 'mine'): string {
   const path = join(temporaryDirectory(), 'a-name-that-makes-the-url-longer-than-a-line-protocol.mjs');
-  const source = `import { raft } from '${new URL('../../../consensus/dist/index.js', import.meta.url)}';
+  const source = `import { raft } from '${new URL('../../../cluster/dist/index.js', import.meta.url)}';
     export default { ...raft, name: ${JSON.stringify(name)} };`;
   writeFileSync(path, source);
   return path;

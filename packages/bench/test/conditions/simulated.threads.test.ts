@@ -37,7 +37,7 @@ test('a simulated failover has the delays of its links, and accounts for every w
   const { exit, stdout, result } = await startBench<FailoverResult>(line).ended;
   expect(exit).toEqual(cleanExit);
   expect(stdout).toContain(note);
-  expect(result?.conditions).toMatchObject({ outstanding: 2, electionTimeoutMs: [300, 600] });
+  expect(result?.conditions).toMatchObject({ outstanding: 2, electionTimeoutMs: [500, 1_000] });
   const [series] = result?.failovers ?? [];
   expect(series).toMatchObject({ verified: true, audit: { lost: 0, doubled: 0 } });
   // The second trial follows a heal, which must keep the delays.
@@ -67,9 +67,10 @@ test.each([
   ['failover --simulated --algorithm raft:lease=on', 'lease=on only with'],
   ['run --algorithm quepaxa:window=0', '1 to 1'],
   ['run --algorithm quepaxa:pre-vote=off', 'hedge, window, tune'],
+  ['failover --kind region', 'only with --round-trips'],
   ['run --sync 1ms', 'only with --simulated'],
   ['run --simulated --processes 3', 'only without --processes'],
-  ['run --election-timeout 12-24', 'at most half'],
+  ['run --election-timeout 12-24 --heartbeat 7ms', 'at most half'],
 ])(
   '%s is rejected',
   async (line, allowed) => {

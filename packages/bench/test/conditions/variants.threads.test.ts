@@ -8,7 +8,7 @@ import type { BenchResult } from '../../dist/index.js';
 import { cleanExit, startBench, temporaryDirectory } from '../start-bench.ts';
 
 async function runsOf(algorithms: string, options: string) {
-  const line = `run --simulated --latency 20ms --warm-up 0s --algorithm ${algorithms} ${options}`;
+  const line = `run --simulated --latency 20ms --election-timeout 150-300 --warm-up 0s --algorithm ${algorithms} ${options}`;
   const { exit, result } = await startBench<BenchResult>(line).ended;
   expect(exit).toEqual(cleanExit);
   return result?.runs ?? [];
@@ -60,7 +60,7 @@ test('a custom protocol with a colon in its path receives its keys in other proc
   const path = join(temporaryDirectory(), 'my:protocol.mjs');
   writeFileSync(
     path,
-    `import { raft } from '${new URL('../../../consensus/dist/index.js', import.meta.url)}';
+    `import { raft } from '${new URL('../../../cluster/dist/index.js', import.meta.url)}';
     export default { ...raft, name: 'mine', start(options, ...rest) {
       if (options.variant.fanout !== '2') throw new Error('no key');
       return raft.start(options, ...rest);
@@ -75,7 +75,7 @@ test('a custom protocol with a colon in its path receives its keys in other proc
 /** Writes a module whose protocol is Multi-Paxos with these members replaced. */
 function paxosWith(members: string): string {
   const path = join(temporaryDirectory(), 'protocol.mjs');
-  const library = new URL('../../../consensus/dist/index.js', import.meta.url);
+  const library = new URL('../../../cluster/dist/index.js', import.meta.url);
   writeFileSync(
     path,
     `import { multiPaxos } from '${library}'; export default { ...multiPaxos, ${members} };`,

@@ -1,5 +1,5 @@
+import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { defineStateMachine } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { collectSlowSyncs, type SlowSync, withDiskPauses } from '../../src/measurement/disk-pauses.ts';

@@ -48,7 +48,7 @@ test('slices of a tenth of a second and seconds hold what ended in them, the emp
     [100, 1],
     [200, 0],
   ]);
-  expect(load.slices[12]).toEqual({ atMs: 1_200, ok: 1, p50Ms: 4, p99Ms: 4 });
+  expect(load.slices[12]).toEqual({ atMs: 1_200, ok: 1, p50Ms: 4, p99Ms: 4, writes: { p50Ms: 4, p99Ms: 4 } });
   expect(load.timeline.map(({ second, ok: count, p99Ms }) => [second, count, p99Ms])).toEqual([
     [0, 3, 2],
     [1, 1, 4],

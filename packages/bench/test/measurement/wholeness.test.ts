@@ -1,5 +1,5 @@
 /** Whether a cluster is whole, by what its nodes tell. */
-import type { NodeStatus } from '@quorate/consensus';
+import type { NodeStatus } from '@quorate/cluster';
 import { expect, test } from 'vitest';
 import { awaitWhole, leaderOfWhole } from '../../src/measurement/wholeness.ts';
 import { ManualClock } from '../manual-clock.ts';

@@ -1,4 +1,4 @@
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { expect, test } from 'vitest';
 import { carryOut } from '../../src/measurement/load/workload.ts';
 import { planRuns, type RunPlan, settingsOf } from '../../src/runner/run/plan.ts';

@@ -1,6 +1,6 @@
 // @module-tag slow
 /** Each verdict is green for the real service, and red when a bug is put between it and the workload. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { Files, Kv, Locks } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

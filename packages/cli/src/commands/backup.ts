@@ -1,7 +1,8 @@
 /** `quorate backup` and `quorate restore`. */
 
 import { resolve } from 'node:path';
-import type { BackupProgress, BackupSummary, RestoreProgress, RestoreSummary } from '@quorate/consensus';
+import type { BackupProgress, BackupSummary, RestoreProgress, RestoreSummary } from '@quorate/cluster';
+import { isRecord } from '@quorate/core/internal';
 import type { Command } from 'commander';
 import { fileError } from '../config/text-file.ts';
 import { endingSignal } from '../ending-signal.ts';
@@ -54,7 +55,7 @@ export function addBackup(program: Command): void {
         flags,
         (cluster, limits) => cluster.backup(folder, { ...limits, ...options }),
         async ({ store, ...modules }, limits) => {
-          const { Cluster } = await import('@quorate/consensus');
+          const { Cluster } = await import('@quorate/cluster');
           return Cluster.backup(folder, { ...store, ...modules, ...limits, ...options });
         },
       );
@@ -71,8 +72,8 @@ export function addRestore(program: Command): void {
     .addHelpText('after', restoreHelp)
     .action(async (backup: string, directory: string | undefined, flags: StoredFlags) => {
       const target = await restoreTargetOf(directory, flags);
-      const { Cluster } = await import('@quorate/consensus');
-      const { placeOf } = await import('@quorate/consensus/internal');
+      const { Cluster } = await import('@quorate/cluster');
+      const { placeOf } = await import('@quorate/storage/stores/store-options');
       // The services convert actors into rows.
       if ('postgres' in target) await import('@quorate/services');
       using progress = new ProgressLine();
@@ -97,9 +98,9 @@ export function addRestore(program: Command): void {
 async function restoreTargetOf(directory: string | undefined, flags: StoredFlags) {
   const target = await targetOf(directory, flags);
   if ('store' in target) return target.store;
-  const { isObject, readConfig } = await import('../config/config.ts');
+  const { readConfig } = await import('../config/config.ts');
   const path = (directory ?? flags.directory) === undefined ? flags.config : undefined;
-  if (path !== undefined && isObject(readConfig(path).options['nodes']))
+  if (path !== undefined && isRecord(readConfig(path).options['nodes']))
     throw fileError(
       path,
       'its directory is that of one member; restore into another one, and run "quorate split"',

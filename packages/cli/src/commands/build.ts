@@ -44,7 +44,7 @@ export function addBuild(program: Command): void {
 }
 
 async function build(folder: string, { out, external }: BuildFlags): Promise<void> {
-  const { buildModules } = await import('@quorate/services/embed');
+  const { buildModules } = await import('@quorate/web/embed');
   const result = await buildModules({ folder, out, external }).catch((error: unknown) => {
     if (!(error instanceof CodedError && hasCode(error, 'ERR_MODULE_INVALID'))) throw error;
     // Each error of the compiler begins a line.

@@ -1,5 +1,5 @@
 /** What the commands that start a new epoch have in common. */
-import type { ChangeOptions, ChangeProgress, Cluster } from '@quorate/consensus';
+import type { ChangeOptions, ChangeProgress, Cluster } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { errorText } from '../output.ts';
 import { ProgressLine } from '../progress.ts';

@@ -1,6 +1,6 @@
 /** What the commands that connect to a running cluster have in common. */
 
-import type { Cluster, ConnectOptions } from '@quorate/consensus';
+import type { Cluster, ConnectOptions } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { delayMsMax } from '@quorate/core/internal';
 import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander';
@@ -61,11 +61,11 @@ export async function withCluster<Result>(
   const options = await runningTargetOf(flags);
   // The services register their part in backups, in health reports and in changes of members.
   await import('@quorate/services');
-  const { Cluster } = await import('@quorate/consensus');
+  const { Cluster } = await import('@quorate/cluster');
   const limits = limitsOf(flags);
   if ('store' in options) {
     // There, this process runs the state machines itself.
-    await import('@quorate/consensus/sql');
+    await import('@quorate/sql');
     if (onStore !== undefined) return onStore(options, limits());
     throw fileError(
       flags.config,
@@ -88,7 +88,7 @@ export async function withCluster<Result>(
 
 async function runningTargetOf({ config, directory }: ClientFlags): Promise<ConnectOptions | StoreData> {
   if (directory !== undefined) {
-    const { isDirectoryInUse } = await import('@quorate/consensus/internal');
+    const { isDirectoryInUse } = await import('@quorate/cluster/maintenance/inspection/stored-cluster');
     if (await isDirectoryInUse(directory)) return { directory };
     throw notRunning(directory);
   }

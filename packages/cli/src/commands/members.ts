@@ -1,5 +1,5 @@
 /** `quorate members` and `quorate replace`: change who votes in a running cluster. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import type { Command } from 'commander';
 import { requireYes } from '../confirm.ts';

@@ -2,10 +2,11 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { RecoveryPlan } from '@quorate/consensus/internal';
+import type { RecoveryPlan } from '@quorate/cluster/maintenance/move/recover';
 import { CodedError } from '@quorate/core';
-import { type Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import { requireYes } from '../confirm.ts';
+import { parseWhole } from '../data/data-command.ts';
 import { endingSignal } from '../ending-signal.ts';
 import { counted, field, table, wrapped } from '../layout.ts';
 import { print } from '../output.ts';
@@ -54,7 +55,7 @@ export function addRecover(program: Command): void {
     .option('--from <name>', 'use only this member of a directory with several')
     .option('--assume-stopped', "ignore an unidentified listener at a member's address")
     .option('--again', 'redo a recovery whose result is permanently lost')
-    .option('--count-from <number>', 'new fencing tokens exceed it (default: from the clock)', parseCount)
+    .option('--count-from <number>', 'new fencing tokens exceed it (default: from the clock)', parseWhole(1))
     .option('--yes', 'do not ask for confirmation')
     .addHelpText('after', help)
     .action(async (first: string | undefined, second: string | undefined, flags: RecoverFlags) => {
@@ -65,10 +66,12 @@ export function addRecover(program: Command): void {
       const path = flags.config ?? (existsSync(defaultConfig) ? defaultConfig : undefined);
       const config = path === undefined ? undefined : readConfig(path);
       const { from, with: others, again, countFrom, assumeStopped = false } = flags;
+      // The replay has to see the same clock as in a node's thread, and no app runs in this one.
+      (await import('@quorate/consensus/ambient')).replaceGlobals();
       // The services register their state machine, and the blocks that their files need.
       await import('@quorate/services');
-      await import('@quorate/consensus/sql');
-      const { recover } = await import('@quorate/consensus/internal');
+      await import('@quorate/sql');
+      const { recover } = await import('@quorate/cluster/maintenance/move/recover');
       const signal = endingSignal();
       const summary = await recover(directory, out, {
         ...{ ...modulesOf(path), from, others, again, countFrom, signal },
@@ -152,9 +155,4 @@ function planLines({
         'A survivor that was removed while it was down does not know that: if the cluster has other members by now, do not confirm.',
     ),
   ];
-}
-
-function parseCount(text: string): number {
-  if (/^[1-9]\d{0,15}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('Allowed: a positive whole number.');
 }

@@ -34,7 +34,8 @@ export function addSchema(program: Command): void {
     .argument('[name]', 'the option storage.postgres.schema', 'quorate')
     .addHelpText('after', help)
     .action(async (name: string) => {
-      const { checkSchema, schemaScriptFor } = await import('@quorate/consensus/internal');
+      const { checkSchema } = await import('@quorate/storage/stores/postgres-options');
+      const { schemaScriptFor } = await import('@quorate/cluster/store/format/schema-script');
       process.stdout.write(await schemaScriptFor(checkSchema('name', name)));
     });
 }

@@ -25,7 +25,7 @@ export function addSplit(program: Command): void {
     .addHelpText('after', help)
     .action(async (first: string | undefined, second: string | undefined, flags: StoredFlags) => {
       const [directory, out] = await directoryAndOut(first, second, flags);
-      const { Cluster } = await import('@quorate/consensus');
+      const { Cluster } = await import('@quorate/cluster');
       const summary = await Cluster.split(directory, out);
       print(flags, summary, [
         ...field('Cluster', summary.clusterId),

@@ -28,7 +28,7 @@ export function addTransfer(program: Command): void {
 }
 
 async function transferAway(node: string, flags: ClientFlags): Promise<void> {
-  const { observerOf } = await import('@quorate/consensus/internal');
+  const { observerOf } = await import('@quorate/cluster/monitoring/observer');
   const moved = await withCluster(flags, (cluster, limits) => observerOf(cluster).transferAway(node, limits));
   const shares = Array.from(moved, ([to, groups]) => `${counted(groups, 'group')} to ${to}`);
   const done = shares.length === 0 ? '' : `Moved ${shares.join(', ')}. `;

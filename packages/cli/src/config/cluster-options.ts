@@ -1,12 +1,10 @@
 /** Combines the configuration file with the environment, into the options of `Cluster.start` or `Cluster.connect`. */
-import type { ClusterOptions, ConnectOptions, StoreBackupOptions } from '@quorate/consensus';
-import {
-  checkConnectOptions,
-  checkOptions,
-  namesStore,
-  type StoreOptions,
-} from '@quorate/consensus/internal';
-import { type Config, inFile, isObject, readConfig } from './config.ts';
+import type { ClusterOptions, ConnectOptions, StoreBackupOptions } from '@quorate/cluster';
+import { checkConnectOptions } from '@quorate/cluster/options/connect-options';
+import { checkOptions } from '@quorate/cluster/options/options';
+import { isRecord } from '@quorate/core/internal';
+import { namesStore, type StoreOptions } from '@quorate/storage/stores/store-options';
+import { type Config, inFile, readConfig } from './config.ts';
 import { readSecrets, secretsIn } from './secrets.ts';
 import { fileError } from './text-file.ts';
 
@@ -16,10 +14,10 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export function startOptionsOf(config: Config, environment: Environment, hereFlag?: string): ClusterOptions {
   const { path, options } = config;
   const { storage } = options;
-  if (!isObject(storage))
+  if (!isRecord(storage))
     throw fileError(path, 'the field storage needs a directory, such as { "directory": "./data" }');
   let added: object;
-  if (isObject(options['nodes'])) {
+  if (isRecord(options['nodes'])) {
     added = { here: hereOf(config, environment, hereFlag), secret: secretOf(config, environment) };
   } else {
     if (config.secretFile !== undefined)
@@ -37,8 +35,8 @@ export function startOptionsOf(config: Config, environment: Environment, hereFla
 export function connectOptionsOf(config: Config, environment: Environment): ConnectOptions {
   const { nodes, storage, tls } = config.options;
   const hasAddresses =
-    isObject(nodes) || (Array.isArray(nodes) && nodes.some((one) => String(one).includes(':')));
-  if (!hasAddresses && !isObject(storage))
+    isRecord(nodes) || (Array.isArray(nodes) && nodes.some((one) => String(one).includes(':')));
+  if (!hasAddresses && !isRecord(storage))
     throw fileError(
       config.path,
       'the file names no cluster; allowed: nodes with addresses, or storage.directory',

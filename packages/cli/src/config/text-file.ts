@@ -1,7 +1,7 @@
-/** Reads the small text files of the command as editors and shells save them. */
+/** Reads the small text files of the command. */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { CodedError, messageOf } from '@quorate/core';
-import { decodeText, parseJson, textBytesMax, withoutSecrets } from '@quorate/core/internal';
+import { configText, parseJson, textBytesMax, withoutSecrets } from '@quorate/core/internal';
 
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'it does not exist',
@@ -28,30 +28,23 @@ export function requirePath(path: string): void {
     );
 }
 
-/** Accepts UTF-8 and UTF-16, with or without a byte order mark. Lines end in `\n`. @throws CodedError ERR_OPTION_INVALID */
+/** @throws CodedError ERR_OPTION_INVALID */
 export function readText(path: string): string {
   requirePath(path);
-  return decoded(path, readBytes(path), decodeText);
+  return configText(readBytes(path), (problem) => fileError(path, `the file ${problem}`));
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */
 export function readJson(path: string): unknown {
-  return decoded(path, readText(path), parseJson);
-}
-
-function decoded<Content, Result>(
-  path: string,
-  content: Content,
-  decode: (content: Content) => Result,
-): Result {
+  const text = readText(path);
   try {
-    return decode(content);
+    return parseJson(text);
   } catch (error) {
     throw fileError(path, messageOf(error));
   }
 }
 
-/** The file may be a pipe, whose size is not known. */
+/** Stops one byte past the limit. `readFileSync` has no limit, and the file may be a pipe or a device without an end. */
 function readBytes(path: string): Uint8Array {
   const bytes = new Uint8Array(textBytesMax + 1);
   let descriptor: number | undefined;

@@ -1,5 +1,5 @@
 /** Reaches the actors of one definition, in a running cluster or in stored data. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError, hasCode } from '@quorate/core';
 import type { ActorInspector, StoredServices } from '@quorate/services/internal';
 import type { Limits } from '../commands/client-command.ts';

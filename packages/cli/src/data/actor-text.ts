@@ -1,6 +1,6 @@
 /** How the command line and the console describe durable actors and their messages. */
 
-import type { ActorTotals } from '@quorate/consensus/internal';
+import type { ActorTotals } from '@quorate/consensus/format/node-message';
 import type { PendingMessage } from '@quorate/services';
 import type { ShownActor } from '@quorate/services/internal';
 import { whole } from '../short-text.ts';
@@ -20,9 +20,6 @@ export function totalCells<Cell>(totals: ActorTotals, format: (count: number) =>
     totals.estimated?.includes(name) ? `~${format(totals[name])}` : format(totals[name]),
   );
 }
-
-export const jobsUnknownText =
-  'Awaited jobs are not shown, because the leader runs Quorate 0.5.0 or earlier.';
 
 /** Empty collections are not stored. */
 export function collectionLines({ collections = [] }: ShownActor): string[] {

@@ -1,5 +1,5 @@
 /** Changes a run without the app's definition, for the command line and the console. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import type { WorkflowRun } from '@quorate/services';
 import type { Limits } from '../commands/client-command.ts';
@@ -80,7 +80,7 @@ export async function changeRun(place: RunPlace, change: RunChange, limits: Limi
     case 'remove':
       if (endedAtMs === undefined && change.force !== true)
         throw conflict(status, 'a run that has ended. Cancel it first, or pass --force to undo nothing');
-      await withRun(place, limits, (one) => one.remove());
+      await withRun(place, limits, (one) => one.remove({ force: change.force }));
       return { text: `Run ${run} is removed.` };
   }
 }

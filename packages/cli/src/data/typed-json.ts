@@ -1,5 +1,6 @@
 /** Values as JSON that keeps their types. A value that JSON lacks is an object with one field, such as `{"$date":"…"}`. */
 import { CodedError, messageOf, printable } from '@quorate/core';
+import { isRecord } from '@quorate/core/internal';
 
 const base64 = /^(?:[A-Za-z\d+/]*={0,2})$/;
 const isoDate =
@@ -124,8 +125,4 @@ function tagOf(fields: object): string | undefined {
 
 function mapFields(fields: object, map: (value: unknown) => unknown): object {
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, map(value)]));
-}
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,5 @@
 /** `quorate workflows`: the runs of workflows, and their histories. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { printable } from '@quorate/core';
 import type { WorkflowEvent } from '@quorate/services';
 import type { RunFilter, RunInspector, ShownRun } from '@quorate/services/internal';

@@ -1,8 +1,8 @@
 /** Clients with restricted rights may not move the jobs of durable actors to their queues, so `quorate serve` does. */
 import { realpathSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import type { Cluster } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+import type { Cluster } from '@quorate/cluster';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { hasCode, messageOf } from '@quorate/core';
 import { existingModuleUrl, pause, RareWarnings } from '@quorate/core/internal';
 import { DurableActors, Jobs } from '@quorate/services';

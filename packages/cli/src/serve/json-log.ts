@@ -1,6 +1,6 @@
 /** The log of `quorate serve`: one JSON object per line. */
 import type { Writable } from 'node:stream';
-import type { ClusterLogger } from '@quorate/consensus';
+import type { ClusterLogger } from '@quorate/cluster';
 import { printable } from '@quorate/core';
 
 /** Debug lines are dropped: the death of one node can cause thousands of them. */

@@ -3,10 +3,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
-import { type Cluster, type ClusterHealth, CodedError } from '@quorate/consensus';
+import type { Cluster, ClusterHealth } from '@quorate/cluster';
+import { CodedError } from '@quorate/consensus';
 import { messageOf, printable } from '@quorate/core';
 import type { ListenAddress } from '@quorate/core/internal';
-import { metricsText } from './metrics.ts';
 
 /** What the endpoints report on. The server updates it. */
 export interface Probed {
@@ -14,8 +14,6 @@ export interface Probed {
   cluster: Cluster | undefined;
   /** Why the process does not serve; undefined while it does. */
   hindrance: string | undefined;
-  /** Where the data is. */
-  directory?: string | undefined;
 }
 
 type Answer = readonly [status: number, type: string, body: string];
@@ -65,10 +63,11 @@ const routes: Readonly<Record<string, (probed: Probed) => Promise<Answer>>> = {
       `${printable(JSON.stringify(health))}\n`,
     ];
   },
-  async '/metrics'({ cluster, directory, hindrance = '' }) {
+  async '/metrics'({ cluster, hindrance = '' }) {
     if (cluster === undefined) return text(503, hindrance);
-    const ready = hindrance === '' ? cluster.ready({ timeoutMs }) : Promise.reject(new Error(hindrance));
-    const body = await metricsText({ cluster, directory, ready, timeoutMs });
+    const metrics = await cluster.prometheus({ timeoutMs });
+    // As with `/ready`, a member that is still starting or already stopping is not ready.
+    const body = hindrance === '' ? metrics : metrics.replace(/^quorate_ready 1$/m, 'quorate_ready 0');
     return [200, 'text/plain; version=0.0.4; charset=utf-8', body];
   },
 };

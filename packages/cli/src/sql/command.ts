@@ -79,8 +79,8 @@ export function addSql(program: Command): void {
 }
 
 async function runExport(group: string, path: string, flags: ClientFlags & { readonly backup?: string }) {
-  const { Cluster } = await import('@quorate/consensus');
-  const { exportFile } = await import('@quorate/consensus/sql/internal');
+  const { Cluster } = await import('@quorate/cluster');
+  const { exportFile } = await import('@quorate/sql/internal');
   using progress = new ProgressLine();
   const onProgress = (bytes: number) => progress.show('MiB written', Math.floor(bytes / 2 ** 20));
   const backUp = (folder: string) => {

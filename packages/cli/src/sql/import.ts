@@ -2,7 +2,7 @@
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { type ClientFlags, limitsOf } from '../commands/client-command.ts';
 import { withData } from '../data/data-command.ts';
 import { bytesOf } from '../data/input.ts';
@@ -42,8 +42,8 @@ async function isDump(path: string): Promise<boolean> {
 }
 
 async function copyFile(name: string, path: string, flags: ImportFlags, origin: { dumpName?: string } = {}) {
-  const { Database } = await import('@quorate/consensus/sql');
-  const { hasUnfinishedImport, importFile } = await import('@quorate/consensus/sql/internal');
+  const { Database } = await import('@quorate/sql');
+  const { hasUnfinishedImport, importFile } = await import('@quorate/sql/internal');
   const limits = limitsOf(flags);
   const callOptions = () => ({ timeoutMs: importStepMs, ...limits() });
   const summary = await withData(flags, 'running', async (cluster) => {

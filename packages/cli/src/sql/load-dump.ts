@@ -1,13 +1,13 @@
 /** Turns the output of `.dump`, or any other script, into an SQLite file, which is then imported like any other. */
 
+import { CodedError, messageOf } from '@quorate/core';
 import {
   notImportable,
+  ScratchDatabase,
   ScriptReader,
   type ScriptStatement,
   valueBytesMax,
-} from '@quorate/consensus/sql/internal';
-import { CodedError, messageOf } from '@quorate/core';
-import { ScratchDatabase } from './scratch-database.ts';
+} from '@quorate/sql/internal';
 
 /** A blob doubles in hexadecimal, and the reader may hold twice a statement. */
 const lengthMax = 5 * valueBytesMax;

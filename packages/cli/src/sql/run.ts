@@ -1,6 +1,7 @@
 /** `quorate sql run`: runs a statement or a script, and prints the results. */
-import type { SqlParameters, SqlResult, SqlValue } from '@quorate/consensus/sql';
+
 import { CodedError, optionInvalid, printable } from '@quorate/core';
+import type { SqlParameters, SqlResult, SqlValue } from '@quorate/sql';
 import { type ClientFlags, limitsOf, quietly } from '../commands/client-command.ts';
 import { printEach, withData, wouldCreate } from '../data/data-command.ts';
 import { parseValue, typedJson } from '../data/typed-json.ts';
@@ -16,10 +17,10 @@ export async function runSql(
   words: string[],
   flags: ClientFlags & { readonly typed?: true; readonly work?: number; readonly memory?: number },
 ) {
-  const { Cluster } = await import('@quorate/consensus');
-  const { Database } = await import('@quorate/consensus/sql');
+  const { Cluster } = await import('@quorate/cluster');
+  const { Database } = await import('@quorate/sql');
   const { executeInPieces, hasUnfinishedImport, isNamed, mayBeQuery, statementsIn } = await import(
-    '@quorate/consensus/sql/internal'
+    '@quorate/sql/internal'
   );
   const list = flags.typed ? words.map((word) => parseValue(word, ': put a string in double quotes')) : words;
   const values = (list.length === 1 && isNamed(list[0]) ? list[0] : list) as SqlParameters;

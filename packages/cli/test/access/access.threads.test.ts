@@ -2,10 +2,10 @@
 /** Named clients of three member processes, under `quorate serve` and embedded in an app. */
 import { cpSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, type ConnectOptions } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster, type ConnectOptions } from '@quorate/cluster';
 import { clientSecretOf, namedSecretOf, newKeyId, newSecret } from '@quorate/core/internal';
 import { DurableActors, Kv, Locks } from '@quorate/services';
+import { Database } from '@quorate/sql';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Authority, writePems } from '../../../core/test/socket/authority.ts';

@@ -1,7 +1,7 @@
 /** An app that embeds a member, with the addresses of `quorate.json`. It logs as `quorate serve` does. */
 import { readFileSync } from 'node:fs';
-import { Cluster } from '@quorate/consensus';
-import '@quorate/consensus/sql';
+import { Cluster } from '@quorate/cluster';
+import '@quorate/sql';
 import { DurableActors, Jobs } from '@quorate/services';
 import cart from './app/cart.mjs';
 

@@ -1,9 +1,10 @@
 /** `quorate actors` on etcd, where the command runs a replica of its own. */
 import { fileURLToPath } from 'node:url';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { expect, test } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { Folder } from '../command.ts';
+import { expectRepairs } from './repairs.ts';
 import { actorsCommand, expectAda, expectUnblocked, fillShop, shop } from './shop.ts';
 
 test('only a definition with a version needs its module, and the command runs no handler', async () => {
@@ -24,4 +25,10 @@ test('only a definition with a version needs its module, and the command runs no
   expect((await run('tally')).stdout).toContain('visits');
   await using cluster = await Cluster.start({ ...shop, storage });
   await expectUnblocked(await fillShop(cluster));
+});
+
+test('the command calls and repairs actors', async () => {
+  await using server = await RealEtcd.start();
+  const storage = { etcd: server.newPrefix() };
+  await expectRepairs(new Folder(), { storage }, { storage });
 });

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** `quorate actors` on a shared directory, a networked cluster, a stopped directory and a backup. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { expect, test } from 'vitest';
 import { Folder, freeAddresses } from '../command.ts';
 import { actorsCommand, expectAda, expectUnblocked, fillShop, shop } from './shop.ts';

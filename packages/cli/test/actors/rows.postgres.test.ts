@@ -1,11 +1,8 @@
 /** The command and the console on actors in rows, without the app's code. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, Jobs } from '@quorate/services';
 import { expect, test, vi } from 'vitest';
-import {
-  patient as limits,
-  RealPostgres,
-} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { patient as limits, RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { Folder, patient } from '../command.ts';
 import { RunningConsole } from '../console/running-console.ts';
 import order from './order.mjs';

@@ -1,5 +1,5 @@
 /** An app with both kinds of durable actors, whose message 1 is stuck while message 2 waits behind it. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import { expect, vi } from 'vitest';
 import { type Folder, patient } from '../command.ts';

@@ -1,6 +1,6 @@
 /** An app whose orders wait for jobs that keep failing. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, Jobs } from '@quorate/services';
 import { onTestFinished, vi } from 'vitest';
 import { type Folder, patient } from '../command.ts';

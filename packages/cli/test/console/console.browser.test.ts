@@ -1,11 +1,14 @@
 /** The console's page in Chromium. `QUORATE_CHROMIUM` names the program if it is not Debian's. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
-import { Files, Jobs, Kv, Locks } from '@quorate/services';
+import { Cluster } from '@quorate/cluster';
+import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
+import { startDesk } from '../actors/repairs.ts';
 import { expectUnblocked, fillShop, shop } from '../actors/shop.ts';
 import { orderId, startStuckOrders } from '../actors/stuck-orders.ts';
+import till from '../actors/till.mjs';
 import { Folder } from '../command.ts';
 import { startCheckouts } from '../workflows/checkouts.ts';
 import { RunningConsole } from './running-console.ts';
@@ -21,7 +24,7 @@ afterAll(() => browser?.close());
 
 /** `mishaps` collects requests to other hosts or with a Referer, violations of the security policy, and exceptions. */
 async function open(url: string): Promise<{ page: Page; mishaps: string[] }> {
-  const page = await browser.newPage({ viewport: { width: 1_440, height: 900 } });
+  const page = await browser.newPage({ viewport: { width: 1_440, height: 900 }, timezoneId: 'Asia/Tokyo' });
   onTestFinished(() => page.close());
   page.setDefaultTimeout(patient.timeout);
   const mishaps: string[] = [];
@@ -56,6 +59,9 @@ test('a click kills the leader, another node leads, and the keyboard brings the 
   await textOf(card.locator('.role'), /Down/);
   await textOf(figure('leader'), new RegExp(`^(?!${leader})[a-e]$`));
   await textOf(page.locator('#events'), new RegExp(`node (?!${leader})[a-e] leads the default group`));
+  const time = await page.locator('#events time').first().textContent();
+  const ageMs = (Date.now() - Date.parse(`1970-01-01T${time}Z`)) % 86_400_000;
+  expect(ageMs).toBeLessThan(600_000);
   await textOf(card.locator('.lag'), /^[1-9][\d,]+$/);
   const missed = (await numberIn(card.locator('.applied'))) + (await numberIn(card.locator('.lag')));
   const acknowledged = await numberIn(figure('acknowledged'));
@@ -90,6 +96,12 @@ test('a click kills the leader, another node leads, and the keyboard brings the 
     patient,
   );
   expect(mishaps).toEqual([]);
+
+  await page.getByRole('link', { name: 'Workflows' }).click();
+  await textOf(page.locator('#tables'), /order-17completed.*order-18waiting/);
+  page.once('dialog', (dialog) => void dialog.accept());
+  await page.getByRole('button', { name: 'Cancel order-18' }).click();
+  await textOf(page.locator('#tables'), /order-18cancelled/);
 
   await demo.run.end('SIGINT');
   await textOf(page.locator('#link'), /Disconnected/);
@@ -163,6 +175,43 @@ test('the view of actors opens on a stuck message, and a click drops it', async 
   expect(mishaps).toEqual([]);
 });
 
+test('an index is queried by its first fields, page by page', async () => {
+  const folder = new Folder();
+  const storage = { directory: join(folder.path, 'data'), shared: true };
+  await using desk = await startDesk({ nodes: 1, storage });
+  const owner = '<img src=x class=injected>';
+  await Promise.all(
+    Array.from({ length: 60 }, (_, rank) => desk.tickets.at(`<b>${rank}`, limits).edit({ owner, rank })),
+  );
+  await desk.tickets.at('other', limits).edit({ owner: 'bo' });
+  await desk.idsOf(owner);
+  const { page, mishaps } = await open((await RunningConsole.start(folder, '--directory data')).url);
+  const tables = page.locator('#tables');
+  await page.getByRole('link', { name: 'Actors' }).click();
+  await page.locator('#index').selectOption({ label: 'byOwner' });
+  await textOf(tables, /byOwner in this range: 61/);
+  expect(await page.locator('#prefix').isVisible()).toBe(false);
+  await page.getByLabel('First fields').fill(owner);
+  await page.keyboard.press('Enter');
+  await textOf(page.locator('#list-error'), /<img.* is not valid: write JSON/);
+  await page.getByLabel('First fields').fill(JSON.stringify(owner));
+  await page.getByLabel('Next field from').fill('8');
+  await page.locator('#order').selectOption('descending');
+  await textOf(tables, /range: 52IdState<b>59.*<img src=x/);
+  await page.getByRole('button', { name: 'Next' }).click();
+  await textOf(tables, /range: 52IdState<b>9\{[^}]*\}<b>8\{[^}]*\}Nothing/);
+
+  folder.write('new.json', { owner, rank: 9 });
+  await folder.call('actors ticket new --set new.json --if-revision 0 --migrations 0 --directory data');
+  await page.getByRole('button', { name: 'Show' }).click();
+  await textOf(tables, /has yet to index: 1IdStatenew/);
+  expect(await page.locator('.injected, #tables b').count()).toBe(0);
+  await page.getByRole('link', { name: '<b>59' }).click();
+  await textOf(tables, /Actor ticket "<b>59"/);
+  expect(await page.getByLabel('First fields').isVisible()).toBe(false);
+  expect(mishaps).toEqual([]);
+});
+
 test('links lead from a stuck order to the error of its job, and back', async () => {
   const folder = new Folder();
   const { jobId } = await startStuckOrders(folder);
@@ -209,7 +258,7 @@ test('a run is a timeline whose texts stay text, and a click cancels it', async 
   const timeline = page.getByRole('region', { name: 'Timeline' });
   await textOf(timeline, /<img src=x class=injected>.* is down/);
   expect((await timeline.locator('td:nth-child(2)').allTextContents()).join(' ')).toBe(
-    'started failed completed completed completed waiting',
+    'started failed completed completed completed waiting waiting',
   );
   const bars = timeline.locator('.period');
   const [start, sleep] = [await bars.first().boundingBox(), await bars.last().boundingBox()];
@@ -222,5 +271,49 @@ test('a run is a timeline whose texts stay text, and a click cancels it', async 
   await expect(runs.at('late', limits).result()).rejects.toMatchObject({ code: 'ERR_ABORTED' });
   await timeline.getByRole('link', { name: /^call till/ }).click();
   await textOf(page.locator('#tables'), /Actor till "ada"/);
+  expect(mishaps).toEqual([]);
+});
+
+test('on PostgreSQL it shows no terms, follows an actor and a run, and Back returns to a filter', async () => {
+  await using server = await RealPostgres.start('fsync=off');
+  const storage = { postgres: { url: server.url } };
+  const folder = new Folder();
+  folder.write('quorate.json', { storage });
+  const { cluster, runs } = await startCheckouts({ storage });
+  await using _stopping = cluster;
+  const { page, mishaps } = await open((await RunningConsole.start(folder, '--config quorate.json')).url);
+  const tables = page.locator('#tables');
+  await textOf(page.locator('#store'), /postgres/i);
+  await textOf(page.locator('#health'), /Healthy/);
+  expect(await page.locator('main').innerText()).not.toMatch(/\b(term|epoch|leader)/i);
+
+  await page.getByRole('link', { name: 'Actors' }).click();
+  await textOf(tables, /Actors of till/);
+  await page.getByRole('link', { name: 'ada' }).click();
+  await textOf(tables, /^Actor till.*2100-01-01/s);
+  const tills = await DurableActors.open(cluster, 'till', till, limits);
+  await tills.at('ada', limits).closeAt(Date.UTC(2101, 0));
+  await textOf(tables, /2101-01-01/);
+
+  await page.getByRole('link', { name: 'Workflows' }).click();
+  await textOf(tables, /changed/);
+  await page.getByLabel('Id begins with').fill('la');
+  await page.locator('#status').selectOption('waiting');
+  await page.getByRole('button', { name: 'Show' }).click();
+  await page.getByRole('link', { name: 'late' }).click();
+  await textOf(tables, /notice shippedwaiting/);
+  await page.goBack();
+  await textOf(tables, /Runs of checkout/);
+  expect(await tables.locator('table').last().getByRole('link').allTextContents()).toEqual(['late']);
+  expect(await page.getByLabel('Id begins with').inputValue()).toBe('la');
+  expect(await page.locator('#status').inputValue()).toBe('waiting');
+  await page.goForward();
+  await textOf(tables, /notice shippedwaiting/);
+  await runs.at('late', limits).notify('shipped', 'parcel 2');
+  await textOf(tables, /Statuscompleted/);
+
+  // A list that gets no answer must not pass for a current one.
+  await page.route('**/list/**', () => undefined);
+  await textOf(page.locator('#link'), /Waiting for data/);
   expect(mishaps).toEqual([]);
 });

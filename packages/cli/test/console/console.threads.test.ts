@@ -2,10 +2,12 @@
 /** `quorate console` on real clusters, through its HTTP interface. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
-import { Files, Jobs, Kv, Locks } from '@quorate/services';
+import { Cluster } from '@quorate/cluster';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
+import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import { expect, test, vi } from 'vitest';
+import cart from '../../dist/console/demo/cart.js';
+import { changesOf } from '../../dist/console/server/changes.js';
 import { Folder, patient } from '../command.ts';
 import { RunningConsole } from './running-console.ts';
 
@@ -78,6 +80,32 @@ test('it shows a running cluster in pages of at most 50 rows, and changes it onl
   expect(await editor.pages('jobs', { state: 'cancelled' })).toEqual([['j000']]);
 });
 
+test('the page of an actor has its whole state', async () => {
+  const folder = new Folder();
+  await using cluster = await Cluster.start({
+    nodes: 1,
+    stateMachines: { cart: new URL('../../dist/console/demo/cart.js', import.meta.url) },
+    storage: { directory: join(folder.path, 'data'), shared: true },
+  });
+  const item = 'tea '.repeat(200);
+  await (await DurableActors.open(cluster, 'cart', cart, limits)).at('ada', limits).add(item);
+  const view = await RunningConsole.start(folder, '--directory data');
+  const { tables } = await view.list('actors', { definition: 'cart', id: 'ada' });
+  expect(tables[0]?.rows[0]?.cells[1]).toBe(JSON.stringify({ items: [item] }));
+});
+
+test('"Make leader" succeeds if the node takes over only after the leader has given up', async () => {
+  await using cluster = await Cluster.start({ nodes: 3, stateMachine: ledger, storage: 'memory' });
+  await cluster.propose(1, limits);
+  const late = cluster.status().leader === 'a' ? 'b' : 'a';
+  await cluster.faults.pause(late);
+  const transfer = cluster.transferLeadership.bind(cluster);
+  const attempts = vi.spyOn(cluster, 'transferLeadership');
+  attempts.mockImplementationOnce((...args) => transfer(...args).finally(() => cluster.faults.resume(late)));
+  expect(await changesOf(cluster)['transfer']?.(late, '')).toContain('has taken over');
+  expect(attempts.mock.settledResults[0]?.value).toMatchObject({ code: 'ERR_NO_QUORUM' });
+});
+
 test('the demo starts with a third protocol, swaps it under load, and leaves nothing behind', {
   tags: ['nightly'],
 }, async () => {
@@ -86,8 +114,8 @@ test('the demo starts with a third protocol, swaps it under load, and leaves not
   mkdirSync(TMPDIR);
   folder.write(
     'mine.mjs',
-    `import { loadProtocol } from '${new URL('../../../consensus/dist/internal.js', import.meta.url)}';
-     export default { ...(await loadProtocol('raft')), name: 'mine' };`,
+    `import { raft } from '${new URL('../../../consensus/dist/index.js', import.meta.url)}';
+     export default { ...raft, name: 'mine' };`,
   );
   const demo = await RunningConsole.start(folder, '--demo --algorithm ./mine.mjs', { TMPDIR });
   const first = await demo.until(({ samples }) => samples.some(({ perSecond }) => (perSecond ?? 0) > 0));

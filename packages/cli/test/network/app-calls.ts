@@ -1,5 +1,5 @@
 /** The functions of `app/app.mjs`, as the test sees them. */
-import type { ClusterHealth, ClusterStatus } from '@quorate/consensus';
+import type { ClusterHealth, ClusterStatus } from '@quorate/cluster';
 import type { ListOperation } from '@quorate/simulation/histories';
 
 interface Call {

@@ -2,14 +2,14 @@
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What `QUORATE_NETWORK_WITHOUT` can remove: a package, the code of the guard in its build, and what replaces it. */
-const guards: Readonly<Record<string, readonly [name: string, code: RegExp, replacement: string]>> = {
+/** What `QUORATE_NETWORK_WITHOUT` can remove: the code of a guard in the build, and what replaces it. */
+const guards: Readonly<Record<string, readonly [code: RegExp, replacement: string]>> = {
   /** Half of the members, rounded down, count as a majority. */
-  majority: ['consensus', /(Math\.floor\(memberCount \/ 2\)) \+ 1/, 'Math.max(1, $1)'],
+  majority: [/(Math\.floor\(memberCount \/ 2\)) \+ 1/, 'Math.max(1, $1)'],
   /** A write is accepted with the token of a lock that is no longer held. */
-  fencing: ['services', /if \(lock === undefined (?=\|\| this\.#locks\.heldWith)/, 'if (true '],
+  fencing: [/if \(lock === undefined (?=\|\| this\.#locks\.heldWith)/, 'if (true '],
   /** A transaction commits although keys that it has read have changed. */
-  validation: ['services', /function checkReads\(.*\) \{/, '$& return undefined;'],
+  validation: [/function checkReads\(.*\) \{/, '$& return undefined;'],
 };
 
 export function installRelease(build: string, folder: string, withoutGuard?: string): void {
@@ -32,13 +32,13 @@ function removeGuard(folder: string, name: string): void {
   const guard = guards[name];
   if (guard === undefined)
     throw new Error(`unknown guard ${name}; allowed: ${Object.keys(guards).join(', ')}`);
-  const [packageName, code, replacement] = guard;
-  const dist = join(folder, 'packages', packageName, 'dist');
-  // The code is in a bundle or in the file of its module, depending on the release.
-  const paths = readdirSync(dist, { recursive: true, encoding: 'utf8' })
+  const [code, replacement] = guard;
+  const packages = join(folder, 'packages');
+  // The package and the bundle that have the code depend on the release.
+  const paths = readdirSync(packages, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.js'))
-    .map((file) => join(dist, file))
+    .map((file) => join(packages, file))
     .filter((path) => code.test(readFileSync(path, 'utf8')));
-  if (paths.length === 0) throw new Error(`the guard ${name} is no longer in ${dist}`);
+  if (paths.length === 0) throw new Error(`the guard ${name} is no longer in ${packages}`);
   for (const path of paths) writeFileSync(path, readFileSync(path, 'utf8').replace(code, replacement));
 }

@@ -5,9 +5,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
-import { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
-import { exportFile, importFile } from '@quorate/consensus/sql/internal';
+import { Cluster } from '@quorate/cluster';
+import { Database } from '@quorate/sql';
+import { exportFile, importFile } from '@quorate/sql/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadDump } from '../../src/sql/load-dump.ts';
 import { program, Resident } from '../command.ts';
@@ -95,6 +95,7 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     expect(await quorate('shop', 'select id, ? note from parent where id = ?', "';\u001b", '7')).toMatch(
       /^id {2}note\n7 {3}';\\/,
     );
+    await expect(quorate('shop', 'select $2, $1', '1', '2')).rejects.toThrow('$2 is a name');
     await expect(quorate('shop', 'delete from pairs', '--memory=1')).rejects.toThrow(/limits.memoryMiB/);
     await expect(quorate('import', 'shop', 'in.db', '--restart')).rejects.toThrow(/not empty/);
     await quorate('export', 'shop', 'out.db');
@@ -102,13 +103,29 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     expect(sqlite3('out.db', 'pragma integrity_check')).toBe('ok\n');
   });
 
-  test('a dump that PowerShell has saved gives the content of its database', async () => {
+  test('an export holds no deleted row, and keeps implicit rowids', async () => {
+    // Rows that move between pages leave copies behind, which their deletion does not overwrite.
+    await quorate(
+      'erasing',
+      `create table t (v); create index by_v on t (v);
+      with recursive n(x) as (select 1 union all select x + 1 from n limit 3000)
+      insert into t select iif(x = 7, 'kept', 'erased') || (x * 7919 % 3000) from n;
+      delete from t where v like 'erased%' and rowid % 2; update t set v = 'blank' || rowid where v like 'erased%'`,
+    );
+    await quorate('export', 'erasing', 'erasing.db');
+    expect(readFileSync(`${cwd}/erasing.db`).includes('erased')).toBe(false);
+    expect(sqlite3('erasing.db', "select rowid from t where v like 'kept%'; pragma freelist_count")).toBe(
+      '7\n0\n',
+    );
+  });
+
+  test('a dump with a byte order mark and CRLF gives the content of its database', async () => {
     sqlite3(
       'dumped.db',
       content.replace('ff0041', '0d0ac3a427').replace('user_version = 7', 'user_version = 0'),
     );
     const dump = sqlite3('dumped.db', '.dump --preserve-rowids');
-    writeFileSync(`${cwd}/dump.sql`, `\ufeff${dump.replaceAll('\n', '\r\n')}`, 'utf16le');
+    writeFileSync(`${cwd}/dump.sql`, `\ufeff${dump.replaceAll('\n', '\r\n')}`);
     expect(await quorate('import', 'dumped', 'dump.sql')).toMatch(/12,?009 rows in 6 tables/);
     await quorate('export', 'dumped', 'loaded.db');
     expect(sqlite3('loaded.db', audit)).toBe(sqlite3('dumped.db', audit));
@@ -147,7 +164,9 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).error !== undefined)('quorate
     await piped("insert into t values ('\r\n');\n", 'typed');
     await expect(piped('delete from t;\n\nselect w', 'typed', '-')).rejects.toThrow(/line 3: no such column/);
     const latin1 = Buffer.from(`${'\n'.repeat(70_000)}select 'é';\n`, 'latin1');
-    await expect(piped(latin1, 'typed')).rejects.toThrow(/line 70001 has an unknown encoding/);
+    await expect(piped(latin1, 'typed')).rejects.toThrow(
+      /standard input is not UTF-8 text; save it as UTF-8/,
+    );
     const select = 'select hex(v) || :end v from t, sqlite_schema s order by 1, s.sql';
     expect(await quorate('typed', select, '--typed', '{"end":"."}')).toBe('v\n0A.\n0D0A.\n');
   });

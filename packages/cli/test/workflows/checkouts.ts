@@ -1,5 +1,5 @@
 /** An app with runs in every kind of trouble, and what the command has to do with them wherever it runs. */
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import {
   DurableActors,
   defineWorkflow,
@@ -102,4 +102,5 @@ export async function expectRepairs(
   expect(await shown('list checkout --undo-failed')).toMatch(
     /^late\tcancelled\t.*an undo has failed.*refuses\n$/,
   );
+  await expect.poll(() => runs.get('usual', limits), patient).toMatchObject({ status: 'waiting' });
 }

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** What the command and the console show of scopes, rounds and errors, and how they get a run past a failing undo. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineWorkflow, NonRetryableError, Workflows, workflowActorUrl } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { Folder, patient } from '../command.ts';

@@ -1,6 +1,6 @@
 /** `quorate workflows`, the health and the metrics on a store, where the command runs instances of its own. */
 import { test } from 'vitest';
-import { RealPostgres } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { Folder } from '../command.ts';
 import { commandIn, expectRepairs, startCheckouts } from './checkouts.ts';
 

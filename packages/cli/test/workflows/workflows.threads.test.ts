@@ -1,7 +1,7 @@
 // @module-tag slow
 /** `quorate workflows` on a shared directory, a stopped one, and a member with an address. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineWorkflow, Workflows } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { Folder, freeAddresses } from '../command.ts';

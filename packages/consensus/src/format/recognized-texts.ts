@@ -56,7 +56,7 @@ export const silentInstancesMessage =
 export const saysDateUnknown = (message: string): boolean =>
   message === unknownDateMessage || message === silentInstancesMessage;
 
-/** It is sent as ERR_OVERLOADED. Clients up to 0.3.0 retry the same batch, and later ones send smaller batches. */
+/** It is sent as ERR_OVERLOADED. Clients then send smaller batches. */
 export const busyMessage = (commandsMax: number): string =>
   `the leader cannot apply the batch soon; commands per batch: ${commandsMax}`;
 

@@ -1,6 +1,6 @@
 /**
  * What the caller of a change asks the nodes before one of them gets a replica. A question travels in a request for a
- * report, so a node of an earlier release answers with that report, and the check is skipped.
+ * report.
  */
 import type { ReportMessage } from './node-message.ts';
 

@@ -1,4 +1,4 @@
-/** See also `simulation/test/overload.test.ts`. */
+/** See also `simulation/test/overload.mocking.test.ts`. */
 import { expect, test } from 'vitest';
 import { BurstLimit } from '../../src/client/burst-limit.ts';
 

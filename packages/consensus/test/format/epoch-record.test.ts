@@ -3,7 +3,7 @@ import { encodeValue, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { type EpochRecord, epochLogRecord, recoverEpochRecord } from '../../src/format/epoch.ts';
 import type { LogIndex } from '../../src/protocols/protocol.ts';
-import { firstEpoch } from '../replication/replica/first-epoch.ts';
+import { firstEpoch } from '../replica/first-epoch.ts';
 
 const epochRecord: EpochRecord = {
   epoch: {

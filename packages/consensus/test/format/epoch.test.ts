@@ -19,7 +19,7 @@ import {
   votingRoleIn,
 } from '../../src/format/epoch.ts';
 import type { LogIndex, ProtocolStatus, Role } from '../../src/protocols/protocol.ts';
-import { firstEpoch } from '../replication/replica/first-epoch.ts';
+import { firstEpoch } from '../replica/first-epoch.ts';
 
 const node = (name: string): NodeId => name as NodeId;
 const at = (index: number): LogIndex => index as LogIndex;

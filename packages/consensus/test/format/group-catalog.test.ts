@@ -3,7 +3,7 @@ import { decodeValue, encodeValue } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { GroupCatalog } from '../../src/format/group-catalog.ts';
 import { namedGroupsMax } from '../../src/format/tuning.ts';
-import { firstEpoch } from '../replication/replica/first-epoch.ts';
+import { firstEpoch } from '../replica/first-epoch.ts';
 
 test('a late entry undoes no move, and does not touch a later group of the same name', () => {
   const catalog = new GroupCatalog();

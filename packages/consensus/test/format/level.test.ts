@@ -9,10 +9,10 @@ import {
   encodeStop,
 } from '../../src/format/payload.ts';
 import type { LogIndex, Reign } from '../../src/protocols/protocol.ts';
-import { ReplicatedState } from '../../src/replication/state/replicated-state.ts';
-import { defaultSessionLimits } from '../../src/replication/state/session-table.ts';
-import { defineStateMachine } from '../../src/replication/state-machine.ts';
-import { firstEpoch } from '../replication/replica/first-epoch.ts';
+import { ReplicatedState } from '../../src/state/replicated-state.ts';
+import { defaultSessionLimits } from '../../src/state/session-table.ts';
+import { defineStateMachine } from '../../src/state-machine.ts';
+import { firstEpoch } from '../replica/first-epoch.ts';
 
 function stateOf(apply: () => unknown, payloads: readonly Uint8Array[]): ReplicatedState {
   const machine = defineStateMachine({ version: 1 }, () => ({

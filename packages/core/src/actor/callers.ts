@@ -1,22 +1,22 @@
 /** What one actor knows of its callers after their messages: whether they still wait, and how far they have read. */
-import { CodedError } from '../coded-error.ts';
-import type { Letter } from './actor-context.ts';
+import { CodedError } from '../errors/coded-error.ts';
+import type { QueuedMessage } from './actor-context.ts';
 
 /** Identifies an ask among those of all nodes. */
-export type AskOf = Pick<Letter, 'fromNode' | 'ask'>;
+export type AskOf = Pick<QueuedMessage, 'fromNode' | 'ask'>;
 
 /** A longer chain of causes may be a cycle. */
 const causesMax = 8;
 
 /** The caller of a message whose handler has a signal or sends items. */
 export class Caller {
-  readonly letter: Letter;
+  readonly letter: QueuedMessage;
   readonly #controller = new AbortController();
   readonly signal: AbortSignal = this.#controller.signal;
   #itemsRead = 0;
   #wake: (() => void) | undefined;
 
-  constructor(letter: Letter) {
+  constructor(letter: QueuedMessage) {
     this.letter = letter;
   }
 
@@ -42,7 +42,7 @@ export class Callers {
   /** The asks that were given up. Some of them were answered before the notice came. */
   readonly #abandoned = new Set<unknown>();
 
-  of(letter: Letter): Caller {
+  of(letter: QueuedMessage): Caller {
     const caller = this.find(letter) ?? new Caller(letter);
     this.#open.set(keyOf(letter), caller);
     if (this.wasAbandoned(letter)) caller.abort();
@@ -53,12 +53,12 @@ export class Callers {
     return this.#open.size === 0 ? undefined : this.#open.get(keyOf(ask));
   }
 
-  wasAbandoned(letter: Letter): boolean {
+  wasAbandoned(letter: QueuedMessage): boolean {
     return this.#abandoned.size > 0 && this.#abandoned.has(keyOf(letter));
   }
 
   /** @param unanswered the actor's letters, of which there are about `count` */
-  abandon(ask: AskOf, count: number, unanswered: () => readonly Letter[]): void {
+  abandon(ask: AskOf, count: number, unanswered: () => readonly QueuedMessage[]): void {
     this.#abandoned.add(keyOf(ask));
     this.find(ask)?.abort();
     if (this.#abandoned.size <= 2 * count) return;
@@ -67,7 +67,7 @@ export class Callers {
   }
 
   /** The handler of `letter` has ended. Returns what it has thrown, or the reason of its signal if that caused it. */
-  end(letter: Letter, thrown?: unknown): unknown {
+  end(letter: QueuedMessage, thrown?: unknown): unknown {
     const signal = this.find(letter)?.signal;
     if (signal === undefined) return thrown;
     this.#open.delete(keyOf(letter));

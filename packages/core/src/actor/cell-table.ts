@@ -1,13 +1,11 @@
 /** The actors of a node by name: who may take a name, and which actors a stop has to wait for. */
-import { CodedError, optionInvalid } from '../coded-error.ts';
+import { CodedError, optionInvalid } from '../errors/coded-error.ts';
 import { Cell, type CellHost } from './actor-cell.ts';
 import { addressOf, checkName, nameLengthMax } from './address.ts';
 import { type ActorDefinition, isActorDefinition, type SpawnOptions } from './behavior.ts';
 import type { Party } from './death-watch.ts';
-import { checkMailboxOptions } from './mailbox.ts';
-import { type Warn, warnOfSpawnOptions } from './option-warnings.ts';
 import type { Membership } from './pool-member.ts';
-import { checkRestartPolicy } from './supervision.ts';
+import { checkSpawnOptions } from './spawn-options.ts';
 
 type NameLost = (name: string, reason: 'stopped' | 'failed') => void;
 
@@ -25,13 +23,11 @@ export class CellTable {
   #lastNameNumber = 0;
   #isStopped = false;
   readonly #host: CellHost;
-  readonly #warn: Warn;
   readonly #onNameLost: NameLost;
 
   /** @param onNameLost called when messages can no longer reach the actor that had the name */
-  constructor(host: CellHost, warn: Warn, onNameLost: NameLost) {
+  constructor(host: CellHost, onNameLost: NameLost) {
     this.#host = host;
-    this.#warn = warn;
     this.#onNameLost = onNameLost;
   }
 
@@ -52,9 +48,7 @@ export class CellTable {
     // An actor ends after its descendants, so none of them can be its successor.
     if (predecessor !== undefined && (!predecessor.isEnding || parent?.isWithin(predecessor)))
       throw optionInvalid('name', name, `a name not in use on node ${this.#host.node}`);
-    if (options.mailbox !== undefined) checkMailboxOptions(options.mailbox);
-    if (options.restart !== undefined) checkRestartPolicy(options.restart);
-    warnOfSpawnOptions(this.#warn, addressOf(this.#host.node, name), definition, options);
+    checkSpawnOptions(options);
     // Watches are kept by name, so those of an actor that is stopping end when it loses its name.
     const displaced = this.reachable.get(name);
     if (displaced !== undefined) {

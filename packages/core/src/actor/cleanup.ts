@@ -1,7 +1,7 @@
 /** Calls the `stopped` handlers of an actor's lives in order, each after those of its children. */
-import type { Clock } from '../clock.ts';
-import { errorToData } from '../coded-error.ts';
-import { inTime } from '../deadline.ts';
+import type { Clock } from '../async/clock.ts';
+import { inTime } from '../async/deadline.ts';
+import { errorToData } from '../errors/coded-error.ts';
 import type { Log } from '../log.ts';
 import { inNeutralScope } from './async-scope.ts';
 import type { Behavior } from './behavior.ts';

@@ -1,7 +1,7 @@
 /** What the runtime reports about a message that is lost, and what it releases. */
 import { closePorts } from '../attachments.ts';
 import { Parcel } from '../wire/parcel.ts';
-import type { Letter } from './actor-context.ts';
+import type { QueuedMessage } from './actor-context.ts';
 import type { Address } from './address.ts';
 
 /** A message that no actor received. */
@@ -22,6 +22,6 @@ export interface DeadLetter {
 }
 
 /** Must be called for a letter that no handler will get. It closes the ports that have left their sender. */
-export function discard({ message, attachments }: Letter): void {
+export function discard({ message, attachments }: QueuedMessage): void {
   closePorts(message instanceof Parcel && message.isAccepted ? message.attachments : attachments);
 }

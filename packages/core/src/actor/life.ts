@@ -2,8 +2,8 @@
  * A life is one incarnation of an actor: it lasts from a call of the factory to the next failure or the end. The behavior,
  * timers, stash and work in progress belong to a life and end with it.
  */
-import type { CodedError } from '../coded-error.ts';
-import type { Letter, LifeResources } from './actor-context.ts';
+import type { CodedError } from '../errors/coded-error.ts';
+import type { LifeResources, QueuedMessage } from './actor-context.ts';
 import type { ActorDefinition, Behavior } from './behavior.ts';
 import type { Cleanup } from './cleanup.ts';
 import { WorkInProgress } from './work-in-progress.ts';
@@ -59,7 +59,7 @@ export class Life {
   }
 
   /** Gives up the work in progress, and cancels timers and watches. Returns the messages that have no answer. */
-  end(): { readonly interrupted: Letter[]; readonly stashed: Letter[] } {
+  end(): { readonly interrupted: QueuedMessage[]; readonly stashed: QueuedMessage[] } {
     const { resources } = this;
     this.#hasEnded = true;
     this.dueTimers.length = 0;

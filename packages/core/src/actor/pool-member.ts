@@ -2,10 +2,11 @@
  * What a member of a pool does differently from other actors: it returns the messages that it cannot take now, and it
  * finishes its other messages before it restarts for a bad one.
  */
+
+import type { Clock, Timer } from '../async/clock.ts';
 import type { NodeId } from '../brand.ts';
-import type { Clock, Timer } from '../clock.ts';
-import type { ErrorData } from '../coded-error.ts';
-import type { Letter } from './actor-context.ts';
+import type { ErrorData } from '../errors/coded-error.ts';
+import type { QueuedMessage } from './actor-context.ts';
 import type { AskExchange } from './ask-exchange.ts';
 import type { Mailbox } from './mailbox.ts';
 import type { RestartPolicy } from './supervision.ts';
@@ -21,12 +22,12 @@ interface PoolMemberParts {
     readonly clock: Clock;
     readonly stopTimeoutMs: number;
     readonly exchange: AskExchange;
-    refuse(letter: Letter, from: string, error: ErrorData): void;
+    refuse(letter: QueuedMessage, from: string, error: ErrorData): void;
   };
   readonly cell: {
     readonly name: string;
     readonly options: { readonly restart?: RestartPolicy };
-    readonly mailbox: Mailbox<Letter, () => void>;
+    readonly mailbox: Mailbox<QueuedMessage, () => void>;
     readonly isEnding: boolean;
   };
   readonly restartDueMs: () => number;
@@ -77,7 +78,7 @@ export class PoolMember {
   }
 
   /** Another member may take the message, and the pool leaves this one alone until it is ready or its restart is due. */
-  giveBack(letter: Letter): void {
+  giveBack(letter: QueuedMessage): void {
     const { host, cell, restartDueMs } = this.#parts;
     this.#pausedPool = letter.fromNode;
     const details =

@@ -7,8 +7,8 @@
  *
  * The phase follows from the actor's work and is not stored, because the end of a child can start another callback.
  */
-import type { Clock, Timer } from '../clock.ts';
-import { inTime } from '../deadline.ts';
+import type { Clock, Timer } from '../async/clock.ts';
+import { inTime } from '../async/deadline.ts';
 import type { Cleanup } from './cleanup.ts';
 import type { Life } from './life.ts';
 

@@ -4,7 +4,7 @@
  * After the messages that have arrived together (`clock.defer`), one turn handles them up to its limits, and then sends
  * one frame to each peer that was written to.
  */
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../async/clock.ts';
 import { newNeutralScope } from './async-scope.ts';
 import { Queue } from './mailbox.ts';
 

@@ -1,9 +1,9 @@
 /** The handlers of one life of an actor whose promises have not settled. */
-import type { Letter } from './actor-context.ts';
+import type { QueuedMessage } from './actor-context.ts';
 
 export interface Work {
   /** Undefined for a handler that answers no message, such as a timer's. */
-  readonly letter: Letter | undefined;
+  readonly letter: QueuedMessage | undefined;
   readonly promise: Promise<unknown> | undefined;
   /** Whether it is a callback that began while the actor was stopping. */
   readonly isLate: boolean;
@@ -29,11 +29,11 @@ export class WorkInProgress {
     return this.#letterCount > 0;
   }
 
-  get letters(): Letter[] {
+  get letters(): QueuedMessage[] {
     return this.#open.flatMap(({ letter }) => letter ?? []);
   }
 
-  begin(letter: Letter | undefined, promise?: Promise<unknown>, isLate = false): Work {
+  begin(letter: QueuedMessage | undefined, promise?: Promise<unknown>, isLate = false): Work {
     const work = { letter, promise, isLate, at: this.#open.length };
     this.#open.push(work);
     if (isLate) this.#lateCount++;

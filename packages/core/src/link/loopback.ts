@@ -1,5 +1,5 @@
 /** A link inside one thread. It delivers frames at the end of the turn and never inside `send`. */
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../async/clock.ts';
 import type { Link } from './link.ts';
 
 /** A link that passes each frame to `deliver`. */

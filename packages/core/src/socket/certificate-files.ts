@@ -7,9 +7,9 @@
 import type { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { type Clock, systemClock } from '../clock.ts';
-import { messageOf } from '../coded-error.ts';
-import { pause } from '../concurrency.ts';
+import { type Clock, systemClock } from '../async/clock.ts';
+import { pause } from '../async/concurrency.ts';
+import { messageOf } from '../errors/coded-error.ts';
 import {
   type Certificates,
   certificateFileNames,
@@ -19,6 +19,7 @@ import {
   parseCertificates,
   unusable,
 } from './certificates.ts';
+import { pemText } from './pem.ts';
 import type { CertificateState } from './transport.ts';
 
 /** The absolute paths of the option `tls`. */
@@ -43,11 +44,13 @@ const noticeShare = 0.2;
 /** @throws CodedError ERR_OPTION_INVALID */
 export function readCertificates(paths: CertificatePaths): Certificates {
   const read = (file: keyof Pems): string => {
+    let bytes: Buffer;
     try {
-      return readFileSync(paths[file], 'utf8');
+      bytes = readFileSync(paths[file]);
     } catch (error) {
       throw unreadable(file, error);
     }
+    return textOf(paths, file, bytes);
   };
   return parseCertificates({ ca: read('ca'), cert: read('cert'), key: read('key') }, paths.hosts);
 }
@@ -110,7 +113,10 @@ export class CertificateFiles implements CertificateState {
   async #adoptFiles(): Promise<void> {
     if (this.#current.isStale()) this.#current = parseCertificates(this.#current.pems, this.#paths.hosts);
     const read = (file: keyof Pems): Promise<string> =>
-      readFile(this.#paths[file], 'utf8').catch((error) => Promise.reject(unreadable(file, error)));
+      readFile(this.#paths[file]).then(
+        (bytes) => textOf(this.#paths, file, bytes),
+        (error) => Promise.reject(unreadable(file, error)),
+      );
     const pems = { ca: await read('ca'), cert: await read('cert'), key: await read('key') };
     const current = this.#current;
     if (certificateFileNames.every((file) => pems[file] === current.pems[file])) return;
@@ -145,6 +151,10 @@ function endsSoon({ validFrom, validTo }: X509Certificate): boolean {
   const endMs = Date.parse(validTo);
   const leftMs = endMs - systemClock.wallMs();
   return leftMs < Math.min(noticeMsMax, noticeShare * (endMs - Date.parse(validFrom)));
+}
+
+function textOf(paths: Pems, file: keyof Pems, bytes: Buffer): string {
+  return pemText(bytes, (problem) => unusable(file, `(${paths[file]}) ${problem}`));
 }
 
 /** Only the code is shown, because the "path" may be a key that was given in place of its file. */

@@ -6,8 +6,9 @@
  */
 import { isName, nameLengthMax } from '../actor/address.ts';
 import type { NodeId } from '../brand.ts';
-import { CodedError, type ErrorCode } from '../coded-error.ts';
-import { printable } from '../printable.ts';
+import { CodedError, type ErrorCode } from '../errors/coded-error.ts';
+import { printable } from '../errors/printable.ts';
+import { release as ownRelease } from '../release.ts';
 import { decodeControlFrame, encodeControlFrame, frameTypeOf, frameTypes } from '../wire/frame.ts';
 import { integer, optional, type Schema, schemaViolation, text, tuple } from '../wire/schema.ts';
 import type { Access } from './transport.ts';
@@ -39,6 +40,8 @@ export interface Hello {
   readonly clusterId: string | undefined;
   /** Whether this end offers to exchange pieces and receipts. The link does so if both ends offer it. */
   readonly paces?: boolean | undefined;
+  /** The sender's version of Quorate, which `encodeHello` fills in. Releases up to 0.8.0 name none. */
+  readonly release?: string | undefined;
   /** Further facts for the layer above, which checks them. */
   readonly about?: unknown;
 }
@@ -68,6 +71,7 @@ const nodeName: Schema<NodeId> = (value, path) => {
 export function encodeHello({ role, name, peer, clusterId, paces, about }: Hello): Uint8Array {
   const body = {
     wire: wireVersions,
+    release: ownRelease,
     role,
     name,
     peer: peer ?? null,
@@ -85,7 +89,10 @@ export function encodeRejection({ code, message }: CodedError): Uint8Array {
 export function decodeHello(frame: Uint8Array): Hello {
   const body = decodeControlFrame(frameTypes.hello, frame);
   if (typeof body !== 'object' || body === null) throw schemaViolation('hello', 'a map', body);
-  const { wire, role, name, peer, clusterId, paces, about } = body as Record<keyof Hello | 'wire', unknown>;
+  const { wire, release, role, name, peer, clusterId, paces, about } = body as Record<
+    keyof Hello | 'wire',
+    unknown
+  >;
   // The versions come first, because the other fields may differ in a version that this release does not speak.
   const [lowest, highest] = versionRange(wire, 'hello.wire');
   if (Math.max(lowest, wireVersions[0]) > Math.min(highest, wireVersions[1])) {
@@ -96,7 +103,7 @@ export function decodeHello(frame: Uint8Array): Hello {
   // Only 0.1.0 also speaks version 1. The later releases speak its version 2, but follow other rules in a cluster.
   if (lowest < wireVersions[0]) {
     const line =
-      'one of the two processes runs Quorate 0.1.0, and the other supports only peers of 0.2.0 or later. Update the first to 0.2.0, or stop all processes and update them together';
+      'one of the two processes runs Quorate 0.1.0, which cannot be a peer of the other. Stop all processes, and update them together';
     throw new CodedError('ERR_INCOMPATIBLE', line);
   }
   return {
@@ -105,6 +112,7 @@ export function decodeHello(frame: Uint8Array): Hello {
     peer: optional(nodeName)(peer, 'hello.peer'),
     clusterId: optional(shortText)(clusterId, 'hello.clusterId'),
     ...(paces === true && { paces }),
+    release: optional(shortText)(release, 'hello.release'),
     about,
   };
 }

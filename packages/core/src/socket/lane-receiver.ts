@@ -1,7 +1,7 @@
 /** Joins the pieces that a `LaneSender` has sent into frames, and answers each piece with a receipt. */
 import { nameLengthMax } from '../actor/address.ts';
-import type { Clock } from '../clock.ts';
-import { CodedError } from '../coded-error.ts';
+import type { Clock } from '../async/clock.ts';
+import { CodedError } from '../errors/coded-error.ts';
 import { decodeControlFrame, encodeControlFrame, frameBytesMax, frameTypes } from '../wire/frame.ts';
 import { flag, integer, text, tuple } from '../wire/schema.ts';
 import { FrameReader } from './frame-reader.ts';

@@ -1,7 +1,7 @@
 /** Sends the queued frames of a connection in pieces, as far as its window allows. The lanes take turns. */
 
-import type { Clock } from '../clock.ts';
-import { CodedError } from '../coded-error.ts';
+import type { Clock } from '../async/clock.ts';
+import { CodedError } from '../errors/coded-error.ts';
 import { laneOf } from '../link/paced-link.ts';
 import { decodeControlFrame, encodeControlFrame, frameTypes } from '../wire/frame.ts';
 import { finite } from '../wire/schema.ts';

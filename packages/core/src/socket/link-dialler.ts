@@ -1,12 +1,12 @@
 /** The dialling end of a connection: keeps a runtime linked to one peer, and retries with a back-off. */
 
 import type { NodeRuntime } from '../actor/node-runtime.ts';
-import { backoffMs } from '../backoff.ts';
+import { backoffMs } from '../async/backoff.ts';
+import { callApart } from '../async/call-apart.ts';
+import type { Timer } from '../async/clock.ts';
+import { atDeadline } from '../async/deadline.ts';
 import type { NodeId } from '../brand.ts';
-import { callApart } from '../call-apart.ts';
-import type { Timer } from '../clock.ts';
-import { CodedError } from '../coded-error.ts';
-import { atDeadline } from '../deadline.ts';
+import { CodedError } from '../errors/coded-error.ts';
 import type { ByteStream } from './byte-stream.ts';
 import {
   bufferedBytesMaxDefault,

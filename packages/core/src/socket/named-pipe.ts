@@ -10,7 +10,7 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
-import { systemClock } from '../clock.ts';
+import { systemClock } from '../async/clock.ts';
 import type { ByteStream } from './byte-stream.ts';
 import { helloTimeoutMs } from './hello.ts';
 import { SocketStream } from './socket-stream.ts';

@@ -1,6 +1,7 @@
 /** Parses PEM files, and writes what it has found for OpenSSL, which silently stops at anything that it cannot read. */
 import { X509Certificate } from 'node:crypto';
-import { systemClock } from '../clock.ts';
+import { systemClock } from '../async/clock.ts';
+import { utf8Text } from '../utf8.ts';
 
 export const serverAuth = '1.3.6.1.5.5.7.3.1';
 export const clientAuth = '1.3.6.1.5.5.7.3.2';
@@ -15,27 +16,37 @@ export interface PemCertificate {
   readonly block: string;
 }
 
+/** Makes the error from the end of a sentence about the file. */
+type Invalid = (problem: string) => Error;
+
+/** The advice names the format too, because a file that is not text is often DER or PKCS #12. */
+export function pemText(bytes: Uint8Array, invalid: Invalid): string {
+  return utf8Text(bytes, (problem) => invalid(`${problem}, in PEM format`));
+}
+
 /**
  * Each complete block ends with a line break, even if it was joined to the next without one. As in OpenSSL, other text
  * before `-----BEGIN` on its line, such as `#`, disables a block.
  */
 export function pemBlocksIn(text: string): string[] {
-  // Windows PowerShell writes and appends UTF-16, which leaves these characters when it is read as UTF-8.
   return text
-    .replaceAll(/[\0\ufffd]/g, '')
     .split(/(?=-----BEGIN )(?<=(?:^|-----END [^-]+-----)\s*)/m)
     .filter((block) => block.startsWith('-----BEGIN '))
     .map((block) => block.replace(/(-----END [^-]+-----).*/s, '$1\n'));
 }
 
-/** @returns undefined if one of them is incomplete or damaged */
-export function pemCertificatesIn(text: string): PemCertificate[] | undefined {
+/** @throws if there is none, or if one of them is incomplete or damaged */
+export function pemCertificatesIn(text: string, invalid: Invalid): [PemCertificate, ...PemCertificate[]] {
   const blocks = pemBlocksIn(text).filter((block) => /^-----BEGIN (TRUSTED |X509 )?CERT/.test(block));
-  try {
-    return blocks.map((block) => ({ certificate: new X509Certificate(block), block }));
-  } catch {
-    return undefined;
-  }
+  const [first, ...others] = blocks.map((block) => {
+    try {
+      return { certificate: new X509Certificate(block), block };
+    } catch {
+      throw invalid('has an incomplete or damaged certificate');
+    }
+  });
+  if (first === undefined) throw invalid('has no certificate in PEM format');
+  return [first, ...others];
 }
 
 /** Whether a chain ends at this certificate of `authorities`: it is a root, or an authority whose issuer is not listed. */

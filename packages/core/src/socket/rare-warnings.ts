@@ -1,5 +1,5 @@
 /** A rejected dialler retries every second, so each cause is reported only once a minute. */
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../async/clock.ts';
 
 const pauseMs = 60_000;
 

@@ -6,7 +6,7 @@
  */
 import dns, { type LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
-import { systemClock } from '../clock.ts';
+import { systemClock } from '../async/clock.ts';
 
 interface Lookup {
   readonly addresses: Promise<LookupAddress[]>;

@@ -1,6 +1,6 @@
 /** A byte stream over a connected socket of any kind: Unix, TCP or TLS. */
 import type { Socket } from 'node:net';
-import { systemClock } from '../clock.ts';
+import { systemClock } from '../async/clock.ts';
 import type { ByteStream, ByteStreamEvents } from './byte-stream.ts';
 
 /** Node reports a write only when all of it is sent, so larger writes would hide the progress of a slow reader. */

@@ -1,6 +1,6 @@
 /** The address of a TCP socket, written as `host:port` or `[ipv6]:port`. */
 import { isIPv6 } from 'node:net';
-import { invariant } from '../invariant.ts';
+import { invariant } from '../errors/invariant.ts';
 
 export interface TcpAddress {
   readonly host: string;

@@ -2,7 +2,7 @@
 import { mailboxCapacityDefault } from '../actor/mailbox.ts';
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
-import type { SystemReports } from '../system-reports.ts';
+import type { SystemReports } from '../system/system-reports.ts';
 import type { NodeBirth } from '../thread/control.ts';
 import { endingMs, NodeHandle, settlesWithin } from '../thread/node-handle.ts';
 import { handlersMsOf } from '../thread/orderly-stops.ts';

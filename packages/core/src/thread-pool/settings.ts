@@ -1,8 +1,9 @@
 /** Checks the options of a pool that owns its threads, and fills in their defaults. */
 import { availableParallelism } from 'node:os';
 import { checkMailboxOptions } from '../actor/mailbox.ts';
-import { delayMsMax } from '../clock.ts';
-import { optionInvalid, optionUnknown } from '../coded-error.ts';
+import { delayMsMax } from '../async/clock.ts';
+import { checkNames, isRecord, isWhole } from '../checks.ts';
+import { optionInvalid } from '../errors/coded-error.ts';
 import type { ThreadPoolOptions } from './thread-pool.ts';
 
 type Defaulted = 'threadsMin' | 'threadsMax' | 'idleMs' | 'concurrency' | 'resume' | 'stopTimeoutMs';
@@ -14,14 +15,12 @@ const threadsLimit = 1_024;
 
 const wholeNumber = (min: number, max?: number): Rule => [
   max === undefined ? `a whole number >= ${min}` : `a whole number from ${min} to ${max}`,
-  (value) => Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= (max ?? Infinity),
+  (value) => isWhole(value, min, max),
 ];
 const duration = (min: number): Rule => [
   `milliseconds from ${min} to ${delayMsMax}`,
   (value) => typeof value === 'number' && value >= min && value <= delayMsMax,
 ];
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
-
 const rules: Readonly<Record<keyof ThreadPoolOptions, Rule>> = {
   threadsMin: wholeNumber(0, threadsLimit),
   threadsMax: wholeNumber(1, threadsLimit),
@@ -33,18 +32,11 @@ const rules: Readonly<Record<keyof ThreadPoolOptions, Rule>> = {
   resume: ['true or false', (value) => typeof value === 'boolean'],
   onCall: ['a function', (value) => typeof value === 'function'],
   argument: ['any value', () => true],
-  mailbox: ['an object, such as { capacity: 100 }', isObject],
+  mailbox: ['an object, such as { capacity: 100 }', isRecord],
   heapMiB: wholeNumber(1),
   log: ['a logger, such as console', (value) => typeof Reflect.get(Object(value), 'warn') === 'function'],
   stopTimeoutMs: duration(1_000),
 };
-
-/** @throws CodedError `ERR_OPTION_INVALID` */
-export function checkNames(options: unknown, allowed: readonly string[], prefix = ''): void {
-  if (!isObject(options)) throw optionInvalid('options', options, `an object with ${allowed.join(', ')}`);
-  const unknown = Object.keys(options).find((name) => !allowed.includes(name));
-  if (unknown !== undefined) throw optionUnknown(prefix + unknown, allowed.join(', '));
-}
 
 /** @throws CodedError `ERR_OPTION_INVALID` */
 export function settingsOf(options: ThreadPoolOptions): PoolSettings {

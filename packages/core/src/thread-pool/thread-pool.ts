@@ -2,7 +2,7 @@
 import type { ActorRef } from '../actor/actor-ref.ts';
 import type { ActorDefinition } from '../actor/behavior.ts';
 import type { PoolOptions } from '../actor/pool.ts';
-import type { ActorSystemOptions } from '../system-options.ts';
+import type { ActorSystemOptions } from '../system/system-options.ts';
 
 /** The options of {@link startPool}. `mailbox` bounds the queue, and `argument` goes to the module's actor. */
 export interface ThreadPoolOptions

@@ -1,7 +1,7 @@
 /** Copies the `argument` of an actor for another thread. */
 import { types } from 'node:util';
 import { checkView } from '../attachments.ts';
-import { CodedError, messageOf } from '../coded-error.ts';
+import { CodedError, messageOf } from '../errors/coded-error.ts';
 
 /** @throws CodedError `ERR_OPTION_INVALID` if it cannot be cloned, or would arrive changed */
 export function copyOfArgument(argument: unknown): unknown {

@@ -1,10 +1,10 @@
 /** Restarts the nodes whose threads have ended by themselves, as the system's option `restart` allows, and those that a pool interrupts. */
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import { type RestartPolicy, Supervisor } from '../actor/supervision.ts';
-import { backoffMs } from '../backoff.ts';
+import { backoffMs } from '../async/backoff.ts';
+import type { Timer } from '../async/clock.ts';
 import type { NodeId } from '../brand.ts';
-import type { Timer } from '../clock.ts';
-import { errorToData, hasCode } from '../coded-error.ts';
+import { errorToData, hasCode } from '../errors/coded-error.ts';
 import type { Log } from '../log.ts';
 import type { NodeDownReason } from './node-down-reason.ts';
 import type { Threads } from './threads.ts';

@@ -8,7 +8,7 @@ import { addressOf } from '../actor/address.ts';
 import type { Party } from '../actor/death-watch.ts';
 import type { NodeRuntime } from '../actor/node-runtime.ts';
 import type { NodeId } from '../brand.ts';
-import { CodedError, hasCode } from '../coded-error.ts';
+import { CodedError, hasCode } from '../errors/coded-error.ts';
 import type { Log } from '../log.ts';
 import type { Outcome, RemoteControl } from './control.ts';
 import { endingMs, type NodeHandle, settlesWithin } from './node-handle.ts';

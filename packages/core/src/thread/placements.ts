@@ -1,8 +1,8 @@
 /** The running actors that `ActorSystem.spawn` has started on workers, which a restart of their node starts again. */
 import { type Address, addressOf } from '../actor/address.ts';
 import type { SpawnOptions } from '../actor/behavior.ts';
-import type { Clock } from '../clock.ts';
-import { CodedError, errorToData, messageOf } from '../coded-error.ts';
+import type { Clock } from '../async/clock.ts';
+import { CodedError, errorToData, messageOf } from '../errors/coded-error.ts';
 import { type NodeHandle, settlesWithin } from './node-handle.ts';
 
 interface Placement {

@@ -1,6 +1,6 @@
 /** Lets an actor in a node's worker open that node to other processes, although an actor cannot reach its runtime. */
 import type { NodeRuntime } from '../actor/node-runtime.ts';
-import { invariant } from '../invariant.ts';
+import { invariant } from '../errors/invariant.ts';
 
 /** A loader may give the actor's module another copy of this one, so the runtime is kept on the thread's global object. */
 const runtimeKey = Symbol.for('quorate.threadRuntime');

@@ -1,5 +1,5 @@
 /** Checks errors that arrive from a peer. */
-import type { ErrorData } from '../coded-error.ts';
+import type { ErrorData } from '../errors/coded-error.ts';
 import { schemaViolation } from './schema.ts';
 
 /** @throws CodedError `ERR_FRAME_INVALID` */

@@ -7,7 +7,7 @@
  * booleans, numbers of up to 64 bits, strings, bytes, arrays, and maps with string keys. It costs a few nanoseconds a
  * value.
  */
-import { CodedError } from '../coded-error.ts';
+import { CodedError } from '../errors/coded-error.ts';
 import { depthMax, type ValueLimits } from './limits.ts';
 
 /**

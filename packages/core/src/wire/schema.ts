@@ -5,7 +5,7 @@
  * throws `ERR_FRAME_INVALID` with the path of the wrong field. Messages are arrays: they are small on the wire, and
  * cannot name a property of an object.
  */
-import { CodedError } from '../coded-error.ts';
+import { CodedError } from '../errors/coded-error.ts';
 
 /** Returns `value` as a `T`, or throws `ERR_FRAME_INVALID`; `path` is its place, for the error message. */
 export type Schema<T> = (value: unknown, path: string) => T;

@@ -2,6 +2,8 @@
  * Schemas that check a value in place, for commands that go into a log as they are. Other releases may add fields, so an
  * unknown one is accepted if it is a scalar.
  */
+
+import { isRecord } from '../checks.ts';
 import { type Schema, schemaViolation } from './schema.ts';
 
 /** It throws ERR_FRAME_INVALID, and its result has no meaning. */
@@ -37,8 +39,7 @@ export function row(fields: readonly Shape[], rest = scalar): Shape {
 export function record(fields: Readonly<Record<string, Shape>>): Shape {
   const names = Object.keys(fields);
   return (value, path) => {
-    if (Object.prototype.toString.call(value) !== '[object Object]')
-      throw schemaViolation(path, 'an object', value);
+    if (!isRecord(value)) throw schemaViolation(path, 'an object', value);
     const given = value as Readonly<Record<string, unknown>>;
     for (const name of names) checkField(fields[name] as Shape, given[name], path, name);
     for (const name in given) if (!Object.hasOwn(fields, name)) scalar(given[name], path);

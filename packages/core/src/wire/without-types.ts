@@ -1,4 +1,4 @@
-/** Converts values for a process of an earlier release, which cannot decode extension types. */
+/** Converts values to the form without extension types that old data has, and over which stored hashes were computed. */
 import { decodeValue, encodeValue } from './codec.ts';
 import { checkEncodable } from './encodable.ts';
 import { BytesWithTypes, isDictionary, kindOf } from './extensions.ts';

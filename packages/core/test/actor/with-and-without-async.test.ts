@@ -18,15 +18,14 @@ import { nodes } from './nodes.ts';
 const restart = { max: 5, withinMs: 1_000 };
 
 function setUp() {
-  const [lost, errors, warnings]: [DeadLetter[], string[], string[]] = [[], [], []];
+  const [lost, errors]: [DeadLetter[], string[]] = [[], []];
   const world = nodes(['a', 'b'], {
     isStandalone: true,
     log: { ...silentLog, error: (line) => errors.push(line) },
     onDeadLetter: (letter) => lost.push(letter),
-    onWarning: (line) => warnings.push(line),
   });
   const sleep = (ms: number) => new Promise<void>((resolve) => world.clock.after(ms, resolve));
-  return { ...world, a: world.node('a'), b: world.node('b'), lost, errors, warnings, sleep };
+  return { ...world, a: world.node('a'), b: world.node('b'), lost, errors, sleep };
 }
 
 type Handler = (message: string, context: ActorContext) => unknown;
@@ -396,28 +395,25 @@ test('unnamed children get new names that fit at any depth, and stop in order af
   expect(await asked).toBe(`a/${name.slice(2)}~3`);
 });
 
-test('an option without effect gives a warning that says what is allowed', () => {
-  const { a, warnings } = setUp();
-  const options = {
-    turn: 'sequential',
-    turns: 'serial',
-    mailbox: { size: 1 },
-    restart: { ...restart, delay: 1 },
-  };
-  const ref = a.spawn(
-    'x',
-    defineActor(() => ({ receive() {} }), { restart } as never),
-    options as never,
+const idle = () => ({ receive() {} });
+
+test.each([
+  [{ turn: 'sequential' }, 'unknown option turn; allowed: argument, mailbox, restart, resume, turns'],
+  [{ mailbox: { size: 1 } }, 'unknown option mailbox.size; allowed: capacity, overflow'],
+  [{ restart: { ...restart, delay: 1 } }, 'unknown option restart.delay; allowed: max'],
+  [{ turns: 'serial' }, `"serial" is not allowed; allowed: 'interleaved' or 'sequential'`],
+  [{ resume: 1 }, 'true or false'],
+])('spawn rejects %o, and says what is allowed', (options, message) => {
+  expect(() => setUp().a.spawn('x', defineActor(idle), options as never)).toThrow(message);
+});
+
+test('defineActor and ask reject options that would have no effect', async () => {
+  expect(() => defineActor(idle, { restart } as never)).toThrow(
+    'unknown option restart; allowed: accepts, turns',
   );
-  void outcomeOf(ref.ask('hello', { timeout: 1 } as never));
-  expect(warnings).toEqual(
-    [
-      'unknown option turn; allowed: argument, mailbox, restart, resume, turns',
-      'unknown option mailbox.size; allowed: capacity, overflow',
-      'unknown option restart.delay; allowed: max',
-      'defineActor of a/x: unknown option restart; allowed: accepts, turns',
-      `"serial" is not allowed; allowed: 'interleaved' or 'sequential'`,
-      'ask: unknown option timeout; allowed: timeoutMs, signal',
-    ].map((part) => expect.stringContaining(part)),
-  );
+  expect(() => defineActor(idle, { turns: 'serial' } as never)).toThrow('option turns');
+  const asked = setUp()
+    .a.spawn('x', defineActor(idle))
+    .ask('hello', { timeout: 1 } as never);
+  await expect(asked).rejects.toThrow('unknown option timeout; allowed: timeoutMs, signal');
 });

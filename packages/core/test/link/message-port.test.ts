@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { expect, test } from 'vitest';
-import { systemClock, threadPump } from '../../src/clock.ts';
+import { systemClock, threadPump } from '../../src/async/clock.ts';
+import { bellBits } from '../../src/async/pump.ts';
 import { closePort, messagePortLink } from '../../src/link/message-port.ts';
-import { bellBits } from '../../src/pump.ts';
 
 function listenTo(port: MessageChannel['port1']) {
   const heard: unknown[] = [];

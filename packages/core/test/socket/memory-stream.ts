@@ -1,5 +1,5 @@
 /** Pairs of byte streams in memory, which deliver in later turns of a clock and can be cut like a real network. */
-import type { Clock } from '../../src/clock.ts';
+import type { Clock } from '../../src/async/clock.ts';
 import type { ByteStream, ByteStreamEvents } from '../../src/socket/byte-stream.ts';
 
 export class MemoryStream implements ByteStream {

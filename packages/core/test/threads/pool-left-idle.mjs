@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
 import { calls, defineActor, methods, silentLog, startPool } from '@quorate/core';
 
-const [factory, stops] = [0, 1];
+const [factory, stops, counted] = [0, 1, 2];
 const [throws, hangs] = [1, 2];
 
 export default defineActor(async ({ argument: flags }) => {
@@ -14,6 +14,7 @@ export default defineActor(async ({ argument: flags }) => {
   return {
     receive: methods({
       answer: () => setTimeout(50, 'answered'),
+      count: () => setTimeout(50).then(() => flags[counted]++),
       exit: () => process.exit(),
       block: () => void spawnSync(process.execPath, ['--eval', 'setTimeout(() => {}, 3_000)']),
     }),
@@ -35,6 +36,12 @@ const states = {
     await pool.renew();
     console.log(await calls(pool).answer());
   },
+  'left with tells that outlast a stop'(pool, flags) {
+    for (let count = 0; count < 25; count++) pool.tell(['count']);
+    let idle = 0;
+    process.on('beforeExit', () => idle++);
+    process.on('exit', () => console.log(`counted ${flags[counted]}, idle ${idle < 5 ? 'rarely' : 'often'}`));
+  },
   async broken(pool, flags) {
     flags[factory] = throws;
     for (let count = 0; count < 2; count++) await calls(pool).exit().catch(printCode);
@@ -52,12 +59,13 @@ const states = {
 };
 
 const optionsByState = {
+  'left with tells that outlast a stop': { stopTimeoutMs: 1_000 },
   'stuck in a start': { stopTimeoutMs: 1_000 },
   'stuck in a native call': { runMsMax: 1_000 },
 };
 
 async function main(state) {
-  const flags = new Int32Array(new SharedArrayBuffer(8));
+  const flags = new Int32Array(new SharedArrayBuffer(12));
   const options = { threadsMax: 1, argument: flags, log: silentLog, ...optionsByState[state] };
   const pool = await startPool(import.meta.url, options);
   process.on('exit', () => console.log(`stopped ${flags[stops]}`));

@@ -1,4 +1,4 @@
-/** Finds out whether a migration has computed a value from a field that the state does not have. */
+/** Finds out whether a migration or a handler has computed a value from a field that the state does not have. */
 
 export interface Artifacts {
   /** NaN and invalid dates. */
@@ -36,6 +36,10 @@ export function pathsOfDefaults(state: unknown, above: readonly string[] = []): 
   return Object.entries(state).flatMap(([field, value]) =>
     value === undefined ? [] : [[...above, field], ...pathsOfDefaults(value, [...above, field])],
   );
+}
+
+export function valueAt(state: unknown, path: readonly string[]): unknown {
+  return path.reduce((value, field) => Reflect.get(Object(value), field), state);
 }
 
 /** Whether the field exists, and holds `undefined`. */

@@ -1,4 +1,4 @@
-/** Dictionaries, which are objects without a prototype, in the state of an actor that an earlier release may also run. */
+/** Dictionaries, which are objects without a prototype, in the state of an actor whose format may lack them. */
 import { kindOf } from '@quorate/core/internal';
 
 /** The field names that lead from a state to one of its dictionaries. */
@@ -15,7 +15,7 @@ export function holdsDictionary(state: unknown): boolean {
 export function describeLostDictionary(id: string): string {
   return (
     `the state of the actor ${JSON.stringify(id)} has an object without a prototype, which can come back as a plain ` +
-    'object until every member runs 0.4.0 or later. Until then, keep keys that users choose in a Map'
+    'object until its group has been upgraded to the current format. Until then, keep keys that users choose in a Map'
   );
 }
 

@@ -1,7 +1,7 @@
 /** `quorate/keyv`: a storage adapter for Keyv 5 and 6. */
 import { EventEmitter } from 'node:events';
-import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
-import { checkName } from '../format/limits.ts';
+import { checkNames } from '@quorate/core/internal';
+import { checkName, invalid } from '../format/limits.ts';
 import type { Kv } from '../kv/kv.ts';
 import { expiringIn } from './expiry.ts';
 
@@ -22,18 +22,29 @@ export interface KeyvStoreOptions {
 export class KeyvStore extends EventEmitter {
   /** Keyv 5 offers `iterator()` only for dialects that it knows, and that of etcd is the closest. */
   readonly opts = { dialect: 'etcd' };
-  /** Keyv sets this, and puts it in front of its keys. */
-  namespace: string | undefined;
   readonly #kv: Kv;
   readonly #prefix: string;
+  #namespace: string | undefined;
+  /** Keyv does not tell `clear` its namespace, so the store cannot know which of several is meant. */
+  #isShared = false;
 
   constructor(kv: Kv, options: KeyvStoreOptions = {}) {
     super();
-    warnOfUnknown(warnOnce, 'new KeyvStore', options, ['prefix']);
+    checkNames(options, ['prefix']);
     const { prefix = 'keyv/' } = options;
     checkName('prefix', prefix);
     this.#kv = kv;
     this.#prefix = prefix;
+  }
+
+  /** Keyv sets this, and puts it in front of its keys. */
+  get namespace(): string | undefined {
+    return this.#namespace;
+  }
+
+  set namespace(namespace: string | undefined) {
+    if (this.#namespace !== undefined && namespace !== this.#namespace) this.#isShared = true;
+    this.#namespace = namespace;
   }
 
   /** Returns the value, or `undefined` if the key does not exist. */
@@ -51,8 +62,18 @@ export class KeyvStore extends EventEmitter {
     return this.#kv.delete(this.#prefix + key);
   }
 
-  /** Deletes the keys of the namespace, or all keys of this store if it has none. */
+  /**
+   * Deletes the keys of the namespace, or all keys of this store if it has none.
+   * @throws CodedError `ERR_OPTION_INVALID` if the store has had two namespaces
+   */
   async clear(): Promise<void> {
+    if (this.#isShared)
+      throw invalid(
+        'namespace',
+        this.#namespace,
+        'a KeyvStore of its own for each Keyv, which gets its namespace in the constructor',
+        'this KeyvStore has had two namespaces, so clear() could delete the keys of the wrong one',
+      );
     await this.#kv.deletePrefix(this.#prefixOf(this.namespace));
   }
 

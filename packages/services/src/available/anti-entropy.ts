@@ -1,15 +1,15 @@
 /** How writes reach all nodes: each is sent once, and each node pulls the keys in which a peer's hash tree differs. */
 
-import type { ServiceContext } from '@quorate/consensus';
-import { requireMemory } from '@quorate/consensus/internal';
+import type { ServiceContext } from '@quorate/cluster/groups/service-actor';
+import { requireMemory } from '@quorate/cluster/node/memory/service-memory';
 import { hasCode, messageOf, type Schema } from '@quorate/core';
-import { askPatiently, isPaced, movedAtMs, pause, Turns } from '@quorate/core/internal';
+import { askPatiently, isPaced, movedAtMs, pause, Semaphore } from '@quorate/core/internal';
 import { isMemoryFull } from '../format/adds-data.ts';
 import type { KeyState } from './key-state.ts';
 import { answers, type Request } from './message.ts';
-import type { Store } from './store.ts';
 import { type Ask, fetchKey, local, transfer } from './transfer.ts';
 import { isUnanswered } from './unanswered.ts';
+import type { VersionedKeys } from './versioned-keys.ts';
 
 export const comparePeriodMs = 1_000;
 
@@ -30,20 +30,20 @@ const askOnTime: typeof askPatiently = (ref, message, options) => ref.ask(messag
 
 export class AntiEntropy {
   readonly #context: ServiceContext<Request>;
-  readonly #store: Store;
+  readonly #store: VersionedKeys;
   readonly #pulling = new Set<string>();
-  /** The latest finished pull from each peer: its number, and the time and `Store.changes` at its beginning. */
+  /** The latest finished pull from each peer: its number, and the time and `VersionedKeys.changes` at its beginning. */
   readonly #finished = new Map<
     string,
     { readonly number: number; readonly beganMs: number; readonly changes: number }
   >();
   readonly #silent = new Set<string>();
-  readonly #pageTurns = new Turns(1);
+  readonly #pageTurns = new Semaphore(1);
   #pulls = 0;
   #isFilled = false;
   #isStopped = false;
 
-  constructor(context: ServiceContext<Request>, store: Store) {
+  constructor(context: ServiceContext<Request>, store: VersionedKeys) {
     this.#context = context;
     this.#store = store;
   }
@@ -64,7 +64,7 @@ export class AntiEntropy {
   }
 
   /**
-   * `Store.changes` at the beginning of the oldest among the latest pulls. A pull merges each key in which the peer
+   * `VersionedKeys.changes` at the beginning of the oldest among the latest pulls. A pull merges each key in which the peer
    * differs, so no peer was found with a value of a tombstone that has not been merged since.
    */
   get comparedChanges(): number {

@@ -2,13 +2,18 @@
  * The keys in a backup. They are merged from all nodes in the app's thread, and only their values are saved: no message of
  * the old cluster reaches a restored one, so it needs no tombstones. `packages/storage/FORMAT.md` describes the bytes.
  */
-import type { ActorSource, MemorySaving, ServiceActors, ServiceMemory } from '@quorate/consensus';
+import type {
+  ActorSource,
+  MemorySaving,
+  ServiceActors,
+  ServiceMemory,
+} from '@quorate/cluster/groups/service-actor';
 import { CodedError, decodeValue, encodeValue, tuple } from '@quorate/core';
 import { putOf } from './key-state.ts';
 import { key, type Request, sibling } from './message.ts';
 import { Nodes, patienceMs } from './nodes.ts';
-import { Store } from './store.ts';
 import { local, transfer } from './transfer.ts';
+import { VersionedKeys } from './versioned-keys.ts';
 
 const format = 1;
 const record = tuple(key, sibling);
@@ -30,8 +35,8 @@ export function memoryOf({ clock, stopped }: Pick<ActorSource, 'clock' | 'stoppe
 }
 
 /** @throws CodedError ERR_ASK_TIMEOUT if no node answers; ERR_CONFLICT if one fails during its copy */
-async function gather(nodes: Nodes, names: readonly string[], saving: MemorySaving): Promise<Store> {
-  const store = new Store();
+async function gather(nodes: Nodes, names: readonly string[], saving: MemorySaving): Promise<VersionedKeys> {
+  const store = new VersionedKeys();
   const answering = await answeringOf(nodes, names);
   // One after the other, because the first node usually has everything. A node that restarts before its turn is noticed.
   for (const [node, status] of answering)
@@ -46,7 +51,7 @@ async function gather(nodes: Nodes, names: readonly string[], saving: MemorySavi
 }
 
 /** Anti-entropy fills the nodes that are left out. @throws CodedError ERR_ASK_TIMEOUT if no node takes all keys */
-async function spread(store: Store, nodes: Nodes, names: readonly string[]): Promise<void> {
+async function spread(store: VersionedKeys, nodes: Nodes, names: readonly string[]): Promise<void> {
   const copies = [...(await answeringOf(nodes, names))].map(([node, status]) =>
     nodes.withStore(node, status, (target) => transfer(local(store), target)),
   );
@@ -71,7 +76,7 @@ function noAnswer(nodes: readonly string[]): CodedError {
   );
 }
 
-function* encodeValues(store: Store): Generator<Uint8Array> {
+function* encodeValues(store: VersionedKeys): Generator<Uint8Array> {
   let pieces: Uint8Array[] = [Uint8Array.of(format)];
   let bytes = 0;
   for (const key of store.tree('keys').keys()) {
@@ -90,8 +95,8 @@ function* encodeValues(store: Store): Generator<Uint8Array> {
 }
 
 /** @throws CodedError ERR_FOREIGN_DATA for a later format; ERR_FRAME_INVALID */
-async function decodeValues(saved: AsyncIterable<Uint8Array>): Promise<Store> {
-  const store = new Store();
+async function decodeValues(saved: AsyncIterable<Uint8Array>): Promise<VersionedKeys> {
+  const store = new VersionedKeys();
   let rest: Buffer | undefined;
   for await (const chunk of saved) {
     if (rest === undefined && chunk[0] !== format) {

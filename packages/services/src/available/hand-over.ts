@@ -2,8 +2,10 @@
  * Moves the keys off the nodes that leave. The app's thread relays them, so it does not matter whether the nodes reach
  * each other, or whom each of them takes for a member.
  */
-import type { ActorSource, HandOver, ServiceActors } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { ActorSource, ServiceActors } from '@quorate/cluster/groups/service-actor';
+import type { HandOver } from '@quorate/cluster/groups/service-hand-over';
 import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { onePer } from '../collections/one-per.ts';

@@ -2,8 +2,8 @@
 import { assertNever } from '@quorate/core';
 import { bytesOf, confirmedOf, partOf } from './key-state.ts';
 import { type Answer, pageKeysMax, type TransferRequest } from './message.ts';
-import type { Store, Table } from './store.ts';
 import type { VersionVector } from './version-vector.ts';
+import type { Table, VersionedKeys } from './versioned-keys.ts';
 
 /** A page ends with the value that reaches this. */
 const pageBytesMax = 2 ** 20;
@@ -11,7 +11,7 @@ const pageBytesMax = 2 ** 20;
 /** What a range or a sibling counts beside the value, so that many small ones end a page too. */
 const itemBytes = 512;
 
-export function answerTransfer(store: Store, request: TransferRequest): unknown {
+export function answerTransfer(store: VersionedKeys, request: TransferRequest): unknown {
   const [, table] = request;
   const tree = store.tree(table);
   switch (request[0]) {
@@ -37,7 +37,7 @@ export function answerTransfer(store: Store, request: TransferRequest): unknown 
 }
 
 export function pageOfKeys(
-  store: Store,
+  store: VersionedKeys,
   table: Table,
   leaves: readonly number[],
   after: string,
@@ -57,7 +57,7 @@ export function pageOfKeys(
 }
 
 function pageOfStates(
-  store: Store,
+  store: VersionedKeys,
   table: Table,
   wanted: readonly (readonly [key: string, known: VersionVector])[],
 ): Answer<'states'> {

@@ -1,5 +1,5 @@
 /** Whether a member that has started has received the keys that the others hold, for `Cluster.ready`. */
-import type { ServiceActors } from '@quorate/consensus';
+import type { ServiceActors } from '@quorate/cluster/groups/service-actor';
 import { hasCode } from '@quorate/core';
 import { answers, type Request } from './message.ts';
 

@@ -7,12 +7,12 @@ import { fanOut, rootOf } from './hash-tree.ts';
 import { confirmedOf } from './key-state.ts';
 import { type Answer, answers, pageKeysMax, type TransferRequest } from './message.ts';
 import { answerTransfer } from './pages.ts';
-import { type Store, type Table, tables } from './store.ts';
+import { type Table, tables, type VersionedKeys } from './versioned-keys.ts';
 
 /** Sends a request to a store. */
 export type Ask = <T>(request: TransferRequest, answer: Schema<T>) => Promise<T>;
 
-export function local(store: Store): Ask {
+export function local(store: VersionedKeys): Ask {
   return async <T>(request: TransferRequest) => answerTransfer(store, request) as T;
 }
 
@@ -47,7 +47,7 @@ export async function transfer(
 }
 
 /** Fetches one key, and whether the tombstones of its values were dropped. */
-export async function fetchKey(source: Ask, store: Store, key: string): Promise<void> {
+export async function fetchKey(source: Ask, store: VersionedKeys, key: string): Promise<void> {
   const target = local(store);
   for (let finished = 0; finished === 0; )
     finished = await copyStates(source, target, 'keys', [[key, confirmedOf(store.stateOf('keys', key))]]);

@@ -1,6 +1,7 @@
 /** Background work of the controller, with the options that the app has given in this process or else the defaults. */
-import type { GroupSource } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
 import { CodedError, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from './call.ts';

@@ -2,7 +2,7 @@
 
 import { majoritySize } from '@quorate/consensus';
 import { type Clock, CodedError, hasCode, messageOf } from '@quorate/core';
-import { backoffMs, movedAtMs, pause, Turns } from '@quorate/core/internal';
+import { backoffMs, movedAtMs, pause, Semaphore } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { rendezvousOrder } from '../shard/rendezvous-hash.ts';
 import { askBlocks, type BlockActors, type BlockMessage } from './block-message.ts';
@@ -44,8 +44,8 @@ export class BlockClient {
   readonly #smallFiles: SmallFiles;
   readonly #clock: Clock;
   readonly #closed: AbortSignal;
-  readonly #writes = new Turns(blocksAtOnce);
-  readonly #reads = new Turns(blocksAtOnce);
+  readonly #writes = new Semaphore(blocksAtOnce);
+  readonly #reads = new Semaphore(blocksAtOnce);
   /** Nodes that have failed to answer, with the time for their next probe. They are asked last, so they delay only one block. */
   readonly #suspects = new Map<string, number>();
 
@@ -161,16 +161,13 @@ export class BlockClient {
       const failures = new Map<string, unknown>();
       for (const node of this.#orderFor(name, this.#actors.nodes)) {
         const options = { timeoutMs: timeoutMsOf(attempt), signal: call.signal };
-        const bytes = await askBlocks(
-          this.#actors,
-          node,
-          { type: 'get', name, isOnDisk: true },
-          options,
-        ).catch((error: unknown) => {
-          if (isOfDisk(error)) return null;
-          failures.set(node, error);
-          return undefined;
-        });
+        const bytes = await askBlocks(this.#actors, node, { type: 'get', name }, options).catch(
+          (error: unknown) => {
+            if (isOfDisk(error)) return null;
+            failures.set(node, error);
+            return undefined;
+          },
+        );
         call.throwIfAborted();
         if (bytes === undefined) this.#suspect(node);
         else if (bytes === null || !(await this.isIntact(name, bytes))) lacking.add(node);
@@ -191,7 +188,7 @@ export class BlockClient {
   }
 
   /**
-   * A client of an earlier release that appends to a small file leaves its first block in the state. The disks can be read
+   * If a client of an earlier release has appended to a small file, its first block is still in the state. The disks can be read
    * without a quorum, so this does not wait long for one.
    */
   async #formerSmallFile(name: string, { signal }: Call): Promise<Uint8Array | undefined> {

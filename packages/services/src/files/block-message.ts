@@ -1,6 +1,6 @@
 /** The requests and responses of a node's block actor. Any message can be lost, duplicated or delayed. */
 
-import type { ServiceActors } from '@quorate/consensus';
+import type { ServiceActors } from '@quorate/cluster/groups/service-actor';
 import type { AskOptions } from '@quorate/core';
 import { askPatiently } from '@quorate/core/internal';
 
@@ -42,8 +42,8 @@ export interface Settled {
 interface Exchanges {
   /** Answered when the block is durable. */
   put: [{ name: string; bytes: Uint8Array; mark: number }, null];
-  /** The receiver verifies the bytes. Without `isOnDisk`, a node of 0.1.0 would also look among the small files. */
-  get: [{ name: string; isOnDisk?: true }, Uint8Array | null];
+  /** The receiver verifies the bytes. */
+  get: [{ name: string }, Uint8Array | null];
   /** Whether an intact copy is durable here. */
   verify: [{ name: string }, boolean];
   /** Fetches the block from another node. False if none of them gave an intact copy. `marks` protect it as in `put`. */
@@ -55,7 +55,7 @@ interface Exchanges {
    * Lets the scrubber continue. Answered only if the disk works, with what the last round has left if nothing has changed
    * since it began.
    */
-  poll: [{ scrubEveryMs: number }, Settled | null];
+  poll: [{ scrubEveryMs: number }, (Settled & { readonly startedAtMs: number }) | null];
   /** Some blocks may be needed no more. */
   changed: [object, null];
   /** The node is handing over its blocks, and rejects `put` until a round begins on it. */

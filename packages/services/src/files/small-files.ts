@@ -16,7 +16,7 @@ export class SmallFiles {
     this.#group = group;
   }
 
-  /** False while a member runs an earlier release, and for a moment after `noteFull`. */
+  /** False until the group has the version with small files, and for a moment after `noteFull`. */
   async mayWrite(call: Call): Promise<boolean> {
     return this.#group.clock.nowMs() >= this.#fullUntilMs && (await this.#areInForce(call));
   }

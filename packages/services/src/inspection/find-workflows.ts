@@ -1,7 +1,7 @@
 /** Finds the workflows among durable actors. Their code is loaded only when a tool asks. */
 
-import type { Cluster } from '@quorate/consensus';
-import type { TroubledRuns } from '@quorate/consensus/internal';
+import type { Cluster } from '@quorate/cluster/cluster';
+import type { TroubledRuns } from '@quorate/consensus/format/node-message';
 import { CodedError } from '@quorate/core';
 import type { ActorInspector } from './actor-inspector.ts';
 import type { RunInspector } from './run-inspector.ts';

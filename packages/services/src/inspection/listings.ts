@@ -2,8 +2,10 @@
  * Reads keys, locks, jobs and files one bounded page at a time, for `quorate console`. Unlike the clients of the services,
  * it starts no background work, resolves no transaction, and creates neither the services' groups nor a layout.
  */
-import type { CallOptions, GroupSource } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
+import type { CallOptions } from '@quorate/consensus';
 import { Call } from '../client/call.ts';
 import { type Entry, entryOf } from '../client/entry.ts';
 import { pageQueryOf, rangeOf } from '../client/key-range.ts';

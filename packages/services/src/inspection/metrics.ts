@@ -1,6 +1,9 @@
 /** The metrics of the services, for `Cluster.prometheus`. They are read from the groups, so every process reports the same. */
-import type { CallOptions, GroupSource } from '@quorate/consensus';
-import { environmentOf, type MetricFamily } from '@quorate/consensus/internal';
+
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
+import type { MetricFamily } from '@quorate/cluster/groups/service-registry';
+import type { CallOptions } from '@quorate/consensus';
 import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { commandKind } from '../format/message.ts';

@@ -2,14 +2,11 @@
  * Follows the log of durable actors without the app's code. It asks for no wake and prepares no effects, so timers and
  * messages are left to the app's own processes.
  */
+
+import { type RowInspector, rowInspectorKey } from '@quorate/cluster/store/format/actor-rows';
 import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
-import {
-  builtInKey,
-  type RowInspector,
-  rowInspectorKey,
-  type WallTimeUser,
-  wallTimeKey,
-} from '@quorate/consensus/internal';
+import { builtInKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
+import type { WallTimeUser } from '@quorate/consensus/state/wall-time';
 import { invariant } from '@quorate/core';
 import { defineDurableActor, handlersOf } from '../actors/definition.ts';
 import { actorCommandKind, effectsVersion, laterEffectsVersions } from '../actors/message.ts';

@@ -1,5 +1,5 @@
 /** Shows the runs of one workflow as they are stored. It needs no code of the app. */
-import type { TroubledRuns } from '@quorate/consensus/internal';
+import type { TroubledRuns } from '@quorate/consensus/format/node-message';
 import { CodedError } from '@quorate/core';
 import { troubledRunsOf, troublesId } from '../actors/workflow-marks.ts';
 import type { WorkflowEvent, WorkflowInfo } from '../workflows/run-api.ts';

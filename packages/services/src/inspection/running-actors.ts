@@ -1,12 +1,11 @@
 /** Finds the durable actors of a running cluster. It creates no group, and sends nothing to other state machines. */
-import type { CallOptions, Cluster } from '@quorate/consensus';
-import {
-  type ActorTotals,
-  actorTotalsOf,
-  environmentOf,
-  observerOf,
-  shownNameOf,
-} from '@quorate/consensus/internal';
+
+import type { Cluster } from '@quorate/cluster/cluster';
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import { actorTotalsOf, shownNameOf } from '@quorate/cluster/monitoring/actor-groups';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
+import type { CallOptions } from '@quorate/consensus';
+import type { ActorTotals } from '@quorate/consensus/format/node-message';
 import { CodedError } from '@quorate/core';
 import { logsEffects } from '../actors/message.ts';
 import { ActorInspector } from './actor-inspector.ts';
@@ -56,7 +55,7 @@ export async function findRunningActors(cluster: Cluster, limits: CallOptions): 
       throw new CodedError('ERR_MODULE_INVALID', line, { name });
     }
     const line = group
-      ? `the group ${name} does not hold durable actors, or no node that is newer than 0.2.0 has reported on it`
+      ? `the group ${name} does not hold durable actors, or no node has reported on it`
       : `there are no durable actors named ${name}; found: ${[...totals.keys()].join(', ') || 'none'}`;
     throw new CodedError('ERR_NOT_FOUND', line, { name });
   }

@@ -1,5 +1,5 @@
 /** Reads durable actors from a backup or a stopped directory. */
-import type { StoredCluster } from '@quorate/consensus/internal';
+import type { StoredCluster } from '@quorate/cluster/maintenance/inspection/stored-cluster';
 import { CodedError, messageOf } from '@quorate/core';
 import { type ActorGroup, logsEffects } from '../actors/message.ts';
 import { ActorInspector } from './actor-inspector.ts';

@@ -3,8 +3,10 @@
  * can read it, and what they write to open themselves or to settle a transaction goes nowhere.
  */
 import { readFile } from 'node:fs/promises';
-import { type ActorSource, type GroupSource, NotYet, type WakeContext } from '@quorate/consensus';
-import type { StoredCluster } from '@quorate/consensus/internal';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
+import type { ActorSource } from '@quorate/cluster/groups/service-actor';
+import type { StoredCluster } from '@quorate/cluster/maintenance/inspection/stored-cluster';
+import { NotYet, type WakeContext } from '@quorate/consensus';
 import { CodedError, systemClock } from '@quorate/core';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';

@@ -1,6 +1,9 @@
 /** Reads files of the store for the tasks of one node. */
-import type { ActorSource, ServiceContext } from '@quorate/consensus';
-import { environmentOf, notOnEtcd, serviceActorsOf } from '@quorate/consensus/internal';
+
+import { notOnStore } from '@quorate/cluster/format/on-store';
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { ActorSource, ServiceContext } from '@quorate/cluster/groups/service-actor';
+import { serviceActorsOf } from '@quorate/cluster/groups/service-actor';
 import { Call } from '../client/call.ts';
 import { Lifetime } from '../client/lifetime.ts';
 import { ServiceGroup } from '../client/service-group.ts';
@@ -29,7 +32,7 @@ export class NodeFiles {
   async *read(path: string, range: ByteRange, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const { cluster, clock } = this.#context;
     if (!environmentOf(cluster).hasDisks)
-      throw notOnEtcd('reading a file', 'instances have no disks for the blocks');
+      throw notOnStore('reading a file', 'instances have no disks for the blocks');
     using call = new Call(clock, { signal }).endsWith(cluster.stopped);
     this.#parts ??= await this.#open(call);
     await using download = new Download(this.#parts, path, call);

@@ -1,6 +1,7 @@
 /** With addresses, only the members whose processes have opened `Jobs` take tasks. Without one a job would wait forever. */
-import type { GroupSource } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
 import { CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';

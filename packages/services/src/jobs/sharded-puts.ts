@@ -3,7 +3,7 @@
  * in a transaction whose decision also completes the task, and which is rejected if the attempt is no longer the current one.
  * So they are written exactly once.
  */
-import type { GroupSource } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
 import { hasCode, seededRandom } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';

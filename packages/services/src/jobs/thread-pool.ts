@@ -1,7 +1,8 @@
 /** Runs attempts in a piscina pool beside a node, one at a time in each thread. `task-thread.ts` is the thread's side. */
 import { EventEmitter } from 'node:events';
 import { MessagePort, type Worker } from 'node:worker_threads';
-import { environmentOf, GuardedPool } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import { GuardedPool } from '@quorate/cluster/platform/guarded-pool';
 import { messageOf, type Timer } from '@quorate/core';
 import { blameShortage, heapLimitsOf, pause, shortageIn, shortagePauseMs } from '@quorate/core/internal';
 import type { Outcome } from '../format/job-messages.ts';

@@ -1,5 +1,9 @@
 /** The actor that runs tasks on each node. */
-import { defineServiceActor, type ServiceActorDefinition, type ServiceContext } from '@quorate/consensus';
+import {
+  defineServiceActor,
+  type ServiceActorDefinition,
+  type ServiceContext,
+} from '@quorate/cluster/groups/service-actor';
 import { isFromGuest } from '@quorate/core/internal';
 import type { TaskRunner } from './task-runner.ts';
 import { WorkerLoop } from './worker-loop.ts';
@@ -13,7 +17,7 @@ export const workersName = 'quorate-workers';
  */
 export type WorkerMessage = 'end-when-idle' | 'resume' | 'status' | readonly ['drain', drainMs: number];
 
-/** The answer to every message. An earlier release gives none. */
+/** The answer to every message. */
 export interface WorkerStatus {
   /** Whether it has yet to hand back its tasks. */
   readonly isDraining: boolean;

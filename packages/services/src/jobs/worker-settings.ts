@@ -1,7 +1,7 @@
 /** The settings of a cluster's workers. The first `Jobs.open` after the cluster starts decides them. */
 
-import type { GroupSource } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
 import { heapLimitWarning } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import { checkWhole, invalid } from '../format/limits.ts';

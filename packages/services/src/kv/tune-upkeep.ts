@@ -1,5 +1,7 @@
 /** Sets the options of the store's background work in a process that does not use the store. */
-import type { CallOptions, GroupSource } from '@quorate/consensus';
+
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
+import type { CallOptions } from '@quorate/consensus';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';
 import { checkWhole } from '../format/limits.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { CallOptions } from '@quorate/consensus';
-import { cleanUp } from '@quorate/consensus/internal';
+import { cleanUp } from '@quorate/consensus/client/cleanup';
 import { type Clock, CodedError } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';

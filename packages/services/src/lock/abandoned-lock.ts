@@ -2,7 +2,8 @@
  * On etcd, lease time passes only while an instance runs. A cron job that tries a lock and exits would hardly advance it,
  * and so find the lock of a killed run held for many runs. This tells when such a call should wait for the lease to end.
  */
-import type { Cluster, GroupSource } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster/cluster';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
 import type { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { HolderRow } from '../format/message.ts';

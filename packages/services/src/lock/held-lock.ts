@@ -1,6 +1,7 @@
 /** A granted lock on the client's side: it notifies the app before the lock can be lost. */
 import type { CallOptions } from '@quorate/consensus';
-import { cleanupLimitsOf, timeoutMsOf } from '@quorate/consensus/internal';
+import { cleanupLimitsOf } from '@quorate/consensus/client/cleanup';
+import { timeoutMsOf } from '@quorate/consensus/client/waiting-call';
 import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { Alarms } from '../client/alarms.ts';
 import { Call } from '../client/call.ts';

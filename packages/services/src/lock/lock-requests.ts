@@ -1,15 +1,15 @@
 /** The lock requests of one lease on the client's side. However an acquire fails, it leaves nothing in the queue. */
 import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import type { Call } from '../client/call.ts';
+import { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
+import { repeat } from '../client/repeat.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import { commandKind, type LockWish } from '../format/message.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
 import type { Shards } from '../shard/shards.ts';
 import { settleEarlierHolders } from '../transactions/fences.ts';
 import { noteGranted } from './abandoned-lock.ts';
-import { answerRollCalls } from './attendance.ts';
 import { Grants } from './grants.ts';
 import { HeldLock } from './held-lock.ts';
 import type { Lock } from './lock.ts';
@@ -162,4 +162,24 @@ function notGranted({ name, mode, count }: LockWish): CodedError {
       ? `timed out waiting for ${count} parties to reach the barrier ${shown}`
       : `timed out waiting for the lock ${shown}`;
   return new CodedError('ERR_LOCK_HELD', line, { name });
+}
+
+const rollCallRetryMs = 250;
+
+/**
+ * Answers the roll calls of a lease that has waited for a lock, so that the cluster can tell it from a dead waiter. It runs
+ * until the lease ends, and never rejects.
+ */
+async function answerRollCalls(group: ServiceGroup, { id, ended }: LeaseKeeper): Promise<void> {
+  using call = new Call(group.clock, {}).endsWith(ended);
+  const attend = [commandKind.attend, id] as const;
+  const { warn } = group.environment;
+  // A lease that stopped answering would never be granted a lock again.
+  await repeat(
+    { clock: group.clock, signal: ended, warn, retryAfterMs: rollCallRetryMs, retriesNotFound: true },
+    async () => {
+      await call.step((options) => group.proposeAhead(attend, options));
+      await group.waitFor(['rollCall', id], call);
+    },
+  );
 }

@@ -1,6 +1,6 @@
 /** Several locks that are acquired and released together. */
 import type { CallOptions } from '@quorate/consensus';
-import { cleanupLimitsOf } from '@quorate/consensus/internal';
+import { cleanupLimitsOf } from '@quorate/consensus/client/cleanup';
 import { CodedError } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Lock } from './lock.ts';

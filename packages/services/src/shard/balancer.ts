@@ -1,7 +1,7 @@
 /** Chooses a node for each request. */
 import { randomInt } from 'node:crypto';
 import { type Random, seededRandom } from '@quorate/core';
-import { warnOfUnknown, warnOnce } from '@quorate/core/internal';
+import { checkNames } from '@quorate/core/internal';
 import { checkName, checkWhole, invalid } from '../format/limits.ts';
 import { HashRing } from './hash-ring.ts';
 import { checkNodes } from './node-list.ts';
@@ -57,7 +57,7 @@ export class Balancer {
   constructor(nodes: readonly string[], options: BalancerOptions) {
     checkNodes(nodes, 1);
     if (!policies.includes(options?.policy)) throw invalid('policy', options?.policy, policies.join(', '));
-    warnOfUnknown(warnOnce, 'new Balancer', options, ['policy', 'seed']);
+    checkNames(options, ['policy', 'seed']);
     const { policy, seed = randomInt(2 ** 32) } = options;
     checkWhole('seed', seed, 0);
     this.#nodes = [...nodes];

@@ -1,6 +1,6 @@
 /** Consistent hashing [Karger]: a key belongs to the node that has the next point on a circle. */
 import { CodedError } from '@quorate/core';
-import { warnOfSurplus, warnOfUnknown, warnOnce } from '@quorate/core/internal';
+import { checkNames, checkNoOptions, isRecord } from '@quorate/core/internal';
 import { checkName, checkWhole, invalid } from '../format/limits.ts';
 import { pointCount, positionOfKey, positionsOfNode } from './ketama.ts';
 import { checkNodes } from './node-list.ts';
@@ -57,10 +57,9 @@ export class HashRing {
   constructor(nodes: readonly string[], options: HashRingOptions = {}) {
     checkNodes(nodes, 0);
     if (!isRecord(options)) throw invalid('options', options, 'an object with points or weights');
-    warnOfUnknown(warnOnce, 'new HashRing', options, ['points', 'weights']);
-    const { points = 160, weights = {} } = options;
-    checkWhole('points', points, 1, pointsPerNodeMax);
-    this.#points = points;
+    checkNames(options, ['points', 'weights']);
+    const { points = 160, weights = {} }: HashRingOptions = options;
+    this.#points = checkWhole('points', points, 1, pointsPerNodeMax);
     this.#weights = checkedWeights(weights);
     const given = [...this.#weights.values()];
     this.#averageWeight = given.length === 0 ? 1 : given.reduce((sum, one) => sum + one) / given.length;
@@ -76,7 +75,7 @@ export class HashRing {
    */
   add(node: string): void;
   add(node: string, surplus?: unknown): void {
-    warnOfSurplus(warnOnce, 'ring.add', surplus, 'pass weights to the constructor');
+    checkNoOptions('ring.add', surplus, 'pass weights to the constructor');
     checkName('node', node);
     if (this.#pointsByNode.has(node)) return;
     const weight = this.#weights.get(node) ?? 1;
@@ -161,9 +160,4 @@ function checkedWeights(weights: Readonly<Record<string, number>>): Map<string, 
       throw invalid(`weights.${node}`, weight, 'a finite number above 0');
   }
   return byNode;
-}
-
-/** A `Map` or an array would pass as an object, and its contents would be ignored. */
-function isRecord(value: unknown): boolean {
-  return Object.prototype.toString.call(value) === '[object Object]';
 }

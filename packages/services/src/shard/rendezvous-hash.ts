@@ -1,6 +1,6 @@
 /** Rendezvous hashing [Rendezvous]: a key belongs to the node with the highest score for it. */
 import { hash } from 'node:crypto';
-import { warnOfSurplus, warnOnce } from '@quorate/core/internal';
+import { checkNoOptions } from '@quorate/core/internal';
 import { checkName } from '../format/limits.ts';
 import { checkNodes } from './node-list.ts';
 
@@ -19,7 +19,7 @@ import { checkNodes } from './node-list.ts';
  */
 export function rendezvousHash(key: string, nodes: readonly string[]): string;
 export function rendezvousHash(key: string, nodes: readonly string[], surplus?: unknown): string {
-  warnOfSurplus(warnOnce, 'rendezvousHash', surplus, 'for weights, use a HashRing');
+  checkNoOptions('rendezvousHash', surplus, 'for weights, use a HashRing');
   checkName('key', key);
   checkNodes(nodes, 1);
   return rendezvousOrder(key, nodes)[0] as string;

@@ -1,5 +1,8 @@
 /** Replaces the copies of shards on lost nodes. The controller of a cluster runs it, whether or not a `Kv` is open. */
-import type { ControlledService, GroupSource, HandOver } from '@quorate/consensus';
+
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
+import type { HandOver } from '@quorate/cluster/groups/service-hand-over';
+import type { ControlledService } from '@quorate/cluster/groups/service-registry';
 import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { ServiceGroup, servicesGroupName } from '../client/service-group.ts';

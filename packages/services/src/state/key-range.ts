@@ -1,5 +1,7 @@
 /** The keys under a prefix as a range of a sorted map. */
+
 import type { ReadRange } from '../format/message.ts';
+import { since } from '../format/rule-versions.ts';
 
 /** `from` is included, and `to` is not. */
 export type Bounds = readonly [from: string, to: string | undefined];
@@ -23,7 +25,7 @@ export function boundsOfRead(
   { 0: prefix, 1: after, 2: through, 5: isHalfOpen }: ReadRange,
   version: number,
 ): Bounds {
-  if (isHalfOpen === true && version >= 2) return boundsWithin(prefix, after, through);
+  if (isHalfOpen === true && version >= since.halfOpenRanges) return boundsWithin(prefix, after, through);
   return boundsWithin(prefix, after === null ? null : `${after}\0`, through === null ? null : `${through}\0`);
 }
 

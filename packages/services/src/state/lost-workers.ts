@@ -5,7 +5,9 @@
  * *rival*. Other tasks pass those that have to wait. `queue/rival-watch.ts` decides when a rival starts and which one is to
  * blame, and `docs/design/jobs.md` has the argument.
  */
+
 import { type Failure, failureOf } from '../format/job-messages.ts';
+import { since } from '../format/rule-versions.ts';
 
 /** From how many losses on a task is a suspect, is a rival, and can fail. `workApart` has its own bound for rivals. */
 export const lossesOf = { suspect: 2, rivalApart: 6, rival: 9, failure: 10 } as const;
@@ -58,5 +60,5 @@ export type WorkerEnd = 'revoked' | 'expired' | 'expired-blameless';
 export function failureAfter(end: WorkerEnd, losses: number, version: number): Failure | undefined {
   if (end !== 'expired' || losses < lossesOf.failure) return undefined;
   const failure = failureOf(`its worker was lost ${losses} times`);
-  return version >= 9 ? { ...failure, code: 'ERR_LEASE_EXPIRED' } : failure;
+  return version >= since.lossHasCode ? { ...failure, code: 'ERR_LEASE_EXPIRED' } : failure;
 }

@@ -3,10 +3,14 @@
  * all of it had happened at that moment.
  */
 import { type ReadRange, type ReadSet, type Refusal, refusal } from '../format/message.ts';
-import type { Store } from './store.ts';
+import type { KeyTable } from './key-table.ts';
 
 /** Undefined if the key has the expected revision, or none is expected. */
-export function checkRevision(store: Store, key: string, expected: number | undefined): Refusal | undefined {
+export function checkRevision(
+  store: KeyTable,
+  key: string,
+  expected: number | undefined,
+): Refusal | undefined {
   if (expected === undefined) return undefined;
   const revision = store.revisionOf(key);
   if (revision === expected) return undefined;
@@ -17,7 +21,7 @@ export function checkRevision(store: Store, key: string, expected: number | unde
 
 /** @param nowMs the expiries that the reads name are expected to have happened up to this time */
 export function checkReads(
-  store: Store,
+  store: KeyTable,
   { keys, ranges }: ReadSet,
   nowMs = Number.NEGATIVE_INFINITY,
 ): Refusal | undefined {
@@ -35,7 +39,7 @@ export function checkReads(
 }
 
 /** A key that was written or added has a newer revision; a deletion or an expiry lowers the count. */
-function isUnchanged(store: Store, range: ReadRange, nowMs: number): boolean {
+function isUnchanged(store: KeyTable, range: ReadRange, nowMs: number): boolean {
   const { 3: count, 4: revision, 6: expiries } = range;
   let found = 0;
   for (const [, entry] of store.storedIn(range)) {

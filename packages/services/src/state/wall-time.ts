@@ -1,5 +1,6 @@
 /** The wall time of a group, as replicated state. It is 0 until version 2 is in force. */
-import { type WallStamp, wallSkewMsMax } from '@quorate/consensus/internal';
+import type { WallStamp } from '@quorate/consensus/format/payload';
+import { wallSkewMsMax } from '@quorate/consensus/state/wall-time';
 
 /** Clocks that agree with a majority can differ by this much from each other. A larger step back is a correction. */
 const stepBackMsMax = 2 * wallSkewMsMax;

@@ -1,6 +1,7 @@
 /** A client that may only read cannot end an abandoned transaction whose locks it meets, so the controller does that. */
-import type { GroupSource } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
 import { pause } from '@quorate/core/internal';
 import { Call } from '../client/call.ts';
 import { repeat } from '../client/repeat.ts';

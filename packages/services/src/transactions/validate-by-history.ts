@@ -6,7 +6,7 @@
  * some shard had applied by then was prepared in all of its shards, so the second round meets its locks or its writes.
  */
 import { CodedError, hasCode } from '@quorate/core';
-import { eachOf, failureIn } from '@quorate/core/internal';
+import { failureIn, mapSettled } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
 import type { ChangePage, Position, ReadSet, Selector } from '../format/message.ts';
 import type { Shards } from '../shard/shards.ts';
@@ -31,7 +31,7 @@ export async function validateByHistory(
   await validateEach();
   await validateEach();
   const failure = failureIn(
-    await eachOf(watched.flat(), queriesAtOnce, async ({ group, selector, after }) => {
+    await mapSettled(watched.flat(), queriesAtOnce, async ({ group, selector, after }) => {
       // A page without room for a change only tells whether there is one.
       const { hasMore } = await call
         .read((options) => group.query<ChangePage>(['changesOf', 'kv', selector, after, 0], options))

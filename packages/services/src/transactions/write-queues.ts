@@ -24,7 +24,7 @@ const queuesByRoot = new WeakMap<object, WriteQueues>();
 
 export class WriteQueues {
   /** The last transaction in the queue of each key. */
-  readonly #last = new RenewedMap<string, Turn>();
+  readonly #last = new RenewedMap<string, QueuePlace>();
   /** For keys that were written lately, the value of `ended` after the write. */
   #endedAt = new Map<string, number>();
   #ended = 0;
@@ -61,18 +61,18 @@ export class WriteQueues {
    * Queues a transaction behind those that write what it has read. Undefined if it writes nothing.
    * @param isOutdated it has to run again, even if no transaction is ahead
    */
-  join(accessed: readonly Access[], isOutdated: boolean): Turn | undefined {
+  join(accessed: readonly Access[], isOutdated: boolean): QueuePlace | undefined {
     const keys: string[] = [];
     for (const { writes } of accessed) for (const write of writes) keys.push(write[0]);
     if (keys.length === 0) return undefined;
-    let ahead = isOutdated ? new Set<Turn>() : undefined;
+    let ahead = isOutdated ? new Set<QueuePlace>() : undefined;
     for (const { reads } of accessed) {
       for (const read of reads.keys) {
         const last = this.#last.get(read[0]);
-        if (last !== undefined) ahead = (ahead ?? new Set<Turn>()).add(last);
+        if (last !== undefined) ahead = (ahead ?? new Set<QueuePlace>()).add(last);
       }
     }
-    const turn = new Turn(this.#clock, ahead, () => {
+    const turn = new QueuePlace(this.#clock, ahead, () => {
       this.#ended += 1;
       if (this.#endedAt.size >= recentKeysMax) this.#endedAt = new Map();
       for (const key of keys) {
@@ -90,7 +90,7 @@ export class WriteQueues {
 }
 
 /** The place of one transaction in its queues. It is kept during retries, so that each client sends one contender. */
-export class Turn {
+export class QueuePlace {
   /** Its latest commit, once it has sent one. */
   commit: Promise<unknown> | undefined;
   readonly #clock: Clock;
@@ -102,7 +102,7 @@ export class Turn {
   #pass: (() => void) | undefined;
   #hasEnded = false;
 
-  constructor(clock: Clock, ahead: ReadonlySet<Turn> | undefined, leave: () => void) {
+  constructor(clock: Clock, ahead: ReadonlySet<QueuePlace> | undefined, leave: () => void) {
     this.#clock = clock;
     this.#leave = leave;
     this.#begun = ahead && Promise.all(Array.from(ahead, (turn) => turn.#whenOver()));

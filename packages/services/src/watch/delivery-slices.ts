@@ -1,5 +1,5 @@
 /** One change can wake thousands of watches, and each decodes a copy. They share time slices, so that the event loop keeps running. */
-import { TimeSlices } from '@quorate/consensus/internal';
+import { TimeSlices } from '@quorate/consensus/state/time-slices';
 import type { Clock } from '@quorate/core';
 
 const byClock = new WeakMap<Clock, DeliverySlices>();

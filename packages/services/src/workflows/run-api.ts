@@ -7,8 +7,8 @@ export interface WorkflowsOptions extends CallOptions {
   /** With `false`, this process only starts and reads runs, and needs rights only to the workflow's group. Default: `true`. */
   readonly work?: boolean | undefined;
   /**
-   * With `true`, this process continues a run itself when it has called `start`, `notify` or `append`, and has a free slot.
-   * That saves the job, but no longer spreads the runs over idle processes. Default: `false`.
+   * Whether this process continues a run itself when it has called `start`, `notify` or `append`, and has a free slot.
+   * With `false` it enqueues a job, so that steps which compute for long spread over idle processes. Default: that of `work`.
    */
   readonly eager?: boolean | undefined;
   /** How many runs this process works on at a time. Runs that wait do not count. Default: 100. */
@@ -19,7 +19,7 @@ export interface WorkflowsOptions extends CallOptions {
 
 /** The options of {@link Workflows.at}. */
 export interface WorkflowRunOptions extends CallOptions {
-  /** Makes `append` safe to repeat: with the same key, it returns the same round. The other calls need no key. */
+  /** Makes `append` safe to repeat: with the same key, it returns the same round for as long as the run is kept. The other calls need no key. */
   readonly idempotencyKey?: string | readonly string[] | undefined;
 }
 
@@ -51,8 +51,11 @@ export interface WorkflowRun<Input = unknown, Result = unknown> {
   append(name: string, value?: unknown): Promise<number>;
   /** Stops the run and undoes it. It resolves when the request is durable, and has no effect on a run that has ended. */
   cancel(): Promise<void>;
-  /** Deletes the run, and cancels its children. It undoes nothing. */
-  remove(): Promise<void>;
+  /**
+   * Deletes a run that has ended. With `force` it deletes any run, and cancels its children, but undoes nothing.
+   * @throws `ERR_CONFLICT` without `force` if the run has not ended. After `cancel`, wait for its `result`.
+   */
+  remove(options?: { readonly force?: boolean | undefined }): Promise<void>;
   /**
    * Tries a stuck run now. With `force`, a run that is stuck at a failing undo gives up that one undo. Any other run from
    * then on ignores differing arguments and entries that the code does not ask for, and runs the steps that its history

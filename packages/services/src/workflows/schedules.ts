@@ -1,9 +1,9 @@
 /**
- * The schedules of a workflow are schedules of jobs, each of which starts a run. They have a queue of their own, because a
- * worker of 0.7.0 would complete such a job in the queue of turns without doing anything.
+ * The schedules of a workflow are schedules of jobs, each of which starts a run. They have a queue of their own, whose
+ * name is stored with them.
  */
 import type { CallOptions } from '@quorate/consensus';
-import { timeoutMsOf } from '@quorate/consensus/internal';
+import { checkOptionNames } from '@quorate/consensus/client/waiting-call';
 import { callOptionsOf } from '../client/service-group.ts';
 import { checkName, invalid } from '../format/limits.ts';
 import { workflowTask } from '../format/queue-messages.ts';
@@ -36,7 +36,7 @@ export async function schedule(
   { input, version }: { readonly input: unknown; readonly version: number },
   options: WorkflowScheduleOptions,
 ): Promise<void> {
-  timeoutMsOf(options, optionNames);
+  checkOptionNames(options, optionNames);
   const fullName = scheduleNameOf(workflow, name);
   const tick: Tick = { input: toPayload(input), version };
   const queue = scheduleQueueOf(workflow);

@@ -1,5 +1,5 @@
 /** Checks the options of `defineWorkflow`, and fills in their defaults. */
-import { timeoutMsOf } from '@quorate/consensus/internal';
+import { checkOptionNames } from '@quorate/consensus/client/waiting-call';
 import { CodedError } from '@quorate/core';
 import { optionUnknown } from '@quorate/core/internal';
 import { checkFlag, checkFunction, checkName, checkWhole, invalid } from '../format/limits.ts';
@@ -27,7 +27,7 @@ export interface Step {
 
 export interface WorkflowCode {
   readonly version: number;
-  /** Whether it has neither `version` nor `steps`. A client that only starts runs may pass such a definition for the real one. */
+  /** Whether it has neither `version` nor `steps`. A client that only starts runs may pass such a definition for the real one, and then knows no version. */
   readonly mayBeStandIn: boolean;
   readonly keepMs: number;
   readonly steps: ReadonlyMap<string, Step>;
@@ -55,7 +55,7 @@ function checkAt<Result>(place: string, check: () => Result): Result {
 }
 
 function checkedCodeOf(options: GivenOptions): WorkflowCode {
-  timeoutMsOf(options as object, ['version', 'keepMs', 'steps', 'run']);
+  checkOptionNames(options as object, ['version', 'keepMs', 'steps', 'run']);
   const { version = 1, keepMs = 7 * 86_400_000, steps = {}, run } = options;
   checkFunction('run', run);
   checkWhole('version', version, 1);

@@ -2,7 +2,7 @@
 /** Durable actors on real threads and disks: stored data, warnings, the id of a job, and a full heap. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, Jobs } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { patiently } from '../../../core/test/eventually.ts';

@@ -1,5 +1,5 @@
 /** An auction as a durable actor, on a simulated cluster whose workers send its mails. */
-import type { GroupSource } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster';
 import { DurableActors, defineDurableActor, type Jobs } from '../../src/index.ts';
 import { type Circumstances, type SimulatedJobs, simulateJobs } from '../jobs/simulated-jobs.ts';
 

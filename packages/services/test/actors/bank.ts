@@ -1,5 +1,5 @@
 /** Accounts without `version` under two names, on a simulated cluster. */
-import type { GroupSource } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster';
 import type { ActorCounts, ActorGroup, WaitingMessage } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor, type Jobs, type Reply } from '../../src/index.ts';
 import { type Circumstances, type SimulatedJobs, simulateJobs } from '../jobs/simulated-jobs.ts';

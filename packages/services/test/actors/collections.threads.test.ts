@@ -3,8 +3,8 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
-import { readStoredCluster } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import { readStoredCluster } from '@quorate/cluster/maintenance/inspection/stored-cluster';
 import { DurableActors } from '@quorate/services';
 import { inspectStoredActors } from '@quorate/services/internal';
 import { expect, test } from 'vitest';

@@ -2,7 +2,7 @@
 /** Stored actors with dictionaries, from before and after these got a format. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, defineDurableActor } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { Children } from '../processes/child.ts';

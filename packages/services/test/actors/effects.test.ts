@@ -1,12 +1,9 @@
 // @module-tag slow
 /** The effects of handlers when entries are lost, repeated or too large. */
-import {
-  type Exchange,
-  type HandlerServer,
-  handlerServerKey,
-  wallTimeKey,
-  withdrawn,
-} from '@quorate/consensus/internal';
+import type { Exchange } from '@quorate/consensus/handlers/handler-pool';
+import { type HandlerServer, handlerServerKey } from '@quorate/consensus/handlers/handler-thread';
+import { withdrawn } from '@quorate/consensus/state/effects';
+import { wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { isInCi } from '../../../core/test/ci-sample.ts';

@@ -2,9 +2,9 @@
 /** Definitions without `version` on real threads and disks: stored data, the upgrade to one, and an endless handler. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
-import { exportFile } from '@quorate/consensus/sql/internal';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, defineDurableActor, Jobs } from '@quorate/services';
+import { exportFile } from '@quorate/sql/internal';
 import { expect, type TestContext, test } from 'vitest';
 import { patiently } from '../../../core/test/eventually.ts';
 import { Children } from '../processes/child.ts';

@@ -1,6 +1,6 @@
 /** Creates actors until the heap is full, removes them, and reports what each step came to. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import notebook from './notebook.mjs';
 

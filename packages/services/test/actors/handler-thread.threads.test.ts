@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import { expect, type TestContext, test } from 'vitest';
 import { patiently } from '../../../core/test/eventually.ts';

@@ -1,5 +1,5 @@
 /** Idempotency keys on a log whose entries the test delays, loses and reorders. */
-import { builtInKey, checkCommandKey, wallTimeKey } from '@quorate/consensus/internal';
+import { builtInKey, checkCommandKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { expect, test, vi } from 'vitest';
 import { withKey } from '../../src/actors/caller/keyed-calls.ts';
 import { type ActorCounts, keyReused, runAgain } from '../../src/actors/message.ts';

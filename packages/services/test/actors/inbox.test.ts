@@ -1,5 +1,6 @@
 /** The inbox and its index, on the heap and in pages. */
-import { NodeCache, Pages } from '@quorate/consensus/internal';
+import { NodeCache } from '@quorate/consensus/state/pages/node-cache';
+import { Pages } from '@quorate/consensus/state/pages/pages';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Message } from '../../src/actors/message.ts';

@@ -1,5 +1,5 @@
 /** The handler thread takes longer to load the module than a call may take. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';

@@ -1,6 +1,7 @@
 /** Proposers on one log without a cluster, so that a test decides which entries are applied, and when. */
 import type { StateMachineDefinition } from '@quorate/consensus';
-import { builtInKey, type EffectUser, type Prepared, wallTimeKey } from '@quorate/consensus/internal';
+import type { EffectUser, Prepared } from '@quorate/consensus/state/effects';
+import { builtInKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { type Clock, seededRandom } from '@quorate/core';
 import {
   type ActorCounts,

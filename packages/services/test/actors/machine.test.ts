@@ -1,6 +1,6 @@
 /** The state machine of durable actors without a cluster: the memory guard, runaway timers, snapshots and migrations. */
 import type { StateMachineDefinition } from '@quorate/consensus';
-import { wallTimeKey } from '@quorate/consensus/internal';
+import { wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { expect, test } from 'vitest';
 import { actorCommandKind, type OutboxPage } from '../../src/actors/message.ts';
 import type { createMachine } from '../../src/actors/replicated/machine.ts';

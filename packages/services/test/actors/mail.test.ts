@@ -1,6 +1,6 @@
 /** The rules by which each message and each outcome of a job arrives once, and in order. */
 import { NotYet } from '@quorate/consensus';
-import { Pages } from '@quorate/consensus/internal';
+import { Pages } from '@quorate/consensus/state/pages/pages';
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
 import {

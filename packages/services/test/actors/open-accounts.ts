@@ -1,5 +1,5 @@
 /** The types of `account.mjs`. */
-import type { GroupSource } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster';
 import { DurableActors, type Jobs, type Reply } from '@quorate/services';
 
 export const accountModule = new URL('./account.mjs', import.meta.url);

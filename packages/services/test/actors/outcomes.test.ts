@@ -1,6 +1,6 @@
 // @module-tag slow
 /** What a process spends on the outcomes of jobs, and how it finds those that the queues do not list. */
-import type { GroupSource } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { all } from '../../../core/test/sequences.ts';
@@ -155,34 +155,6 @@ test('a delivery that keeps failing holds up no other', () =>
     expect((await left.get('a'))?.replies).toMatchObject([{ value: 'second' }]);
     isBroken = false;
     expect(await replies('a', 2)).toMatchObject([{ value: 'second' }, { value: 'first' }]);
-  }));
-
-test('before version 8 each job has a wait of its own, and the upgrade ends these waits', () =>
-  calm(async (banks) => {
-    const { cluster, left, replies } = banks;
-    let inForce = 7;
-    const earlier: GroupSource = {
-      ...intercepted(cluster, () => undefined),
-      async openGroup(name, options) {
-        const group = await intercepted(cluster, () => undefined).openGroup(name, options);
-        const follow = async (newest: number) =>
-          Math.min(inForce, (await group.followVersion?.(newest, patient)) ?? 1);
-        return { ...group, followVersion: follow } as never;
-      },
-    };
-    const calls: unknown[] = [];
-    await using _relay = await openRelay(banks, ([name]) => calls.push(name), earlier);
-    await left.at('a').work('before');
-    await left.at('a').work('after', { delayMs: 20_000 });
-    await replies('a', 1);
-    expect(calls).not.toContain('outcomes');
-    inForce = 8;
-    await cluster.sleep(15_000);
-    calls.length = 0;
-    await cluster.sleep(10_000);
-    expect((await left.get('a'))?.replies).toMatchObject([{ value: 'before' }, { value: 'after' }]);
-    expect(calls.filter((name) => name === kind.settleJob)).toHaveLength(1);
-    expect(calls).toContain('outcomes');
   }));
 
 test('a process stops delivering when the group has been removed', () =>

@@ -1,9 +1,9 @@
 /** The definitions that earlier releases of Quorate make of the same code. */
 import type { StateMachineDefinition } from '@quorate/consensus';
-import { definitionOf } from '../../../consensus/src/replication/state/machine-versions.ts';
+import { definitionOf } from '../../../consensus/src/state/machine-versions.ts';
 
-/** Release 0.3.0 keeps its actors on the heap, 0.4.0 has no idempotency keys, and 0.7.0 keeps no rejections. */
-const versions = { '0.3.0': 2 ** 30, '0.4.0': 2 ** 30 + 1, '0.7.0': 2 ** 30 + 2 };
+/** Release 0.3.0 keeps its actors on the heap, 0.4.0 has no idempotency keys, 0.7.0 keeps no rejections, and 0.8.0 has no indexes. */
+const versions = { '0.3.0': 2 ** 30, '0.4.0': 2 ** 30 + 1, '0.7.0': 2 ** 30 + 2, '0.8.0': 2 ** 30 + 3 };
 
 export function asOf(
   release: keyof typeof versions,

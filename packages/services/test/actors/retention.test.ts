@@ -1,6 +1,6 @@
 // @module-tag slow
 /** Deleting old entries: `prune`, and timers that try too much at once. */
-import { builtInKey } from '@quorate/consensus/internal';
+import { builtInKey } from '@quorate/consensus/state/machine-extensions';
 import { expect, test, vi } from 'vitest';
 import { collection, defineDurableActor } from '../../src/index.ts';
 import { call, Log } from './log.ts';

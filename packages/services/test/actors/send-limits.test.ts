@@ -1,6 +1,6 @@
 /** The limits on stuck messages. All messages share one large body, so that a few reach the limits in bytes. */
 
-import { builtInKey } from '@quorate/consensus/internal';
+import { builtInKey } from '@quorate/consensus/state/machine-extensions';
 import { expect, test } from 'vitest';
 import { actorCommandKind as kind, type Message } from '../../src/actors/message.ts';
 import { Mail } from '../../src/actors/replicated/mail.ts';

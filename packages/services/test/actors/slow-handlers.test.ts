@@ -1,10 +1,10 @@
 // @module-tag slow
 /** Handlers that take simulated time: they delay only their own actor. */
-import type { ClusterOptions } from '@quorate/consensus';
+import type { ClusterOptions } from '@quorate/cluster';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
-import { firstWindow } from '../../src/actors/caller/call-window.ts';
+import { firstWindow } from '../../src/actors/caller/call-queue.ts';
 import { type Postponement, timersBehind, turnMs } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
 import { call } from './log.ts';
@@ -318,22 +318,6 @@ test('a slow outcome is void once another node has led, which may have run its a
     expect(await attempt(details.ticket)).toMatchObject({ code: timersBehind });
     expect(runs).toEqual([200, 200]);
   }));
-
-test.for([
-  [60_000, [600], [600]],
-  [300, ['ring', 600], [600, 0, 600]],
-] as const)(
-  'a caller of 0.3.0 gets a slow outcome unless a timer is due: timer in %i ms',
-  ([delayMs, done, expected]) =>
-    play(oneNode, async ({ world, group, at, runs }) => {
-      await at('a').ringIn(delayMs, 0);
-      while (
-        (await group.propose(call('a', 'work', 600)).catch(({ details }) => details.code)) === timersBehind
-      )
-        await world.sleep(250);
-      expect([await at('a').look(), runs]).toEqual([done, expected]);
-    }),
-);
 
 test('on etcd a slow call succeeds while another instance keeps changing its actor', () =>
   play([...ways.etcd, ...ways.etcd], async ({ apps, at }) => {

@@ -2,7 +2,7 @@
 /** Actors in pages open whole: see `stored-data/write-archive.mjs`. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { expect, test } from 'vitest';
 import { debtsModule, expectStoredRejections } from '../contract/kept-rejections.ts';
 import { Children } from '../processes/child.ts';
@@ -42,25 +42,30 @@ test('a backup of 0.4.0 has its collections, timers and stuck messages', async (
   await expectWholeAfterWrite(() => Cluster.start({ nodes: 1, stateMachines, storage }));
 });
 
-test.for(['archive-keys', 'archive-0.5.0', 'backup-0.5.0', 'archive-0.7.0', 'backup-0.7.0'])(
-  'the idempotency keys in %s still recognize their calls',
-  async (name, { onTestFinished }) => {
-    const storage = { directory: join(new Children(onTestFinished).folder, 'data') };
-    if (name.startsWith('backup')) await Cluster.restore(join(stored, name), storage);
-    else cpSync(join(stored, name), storage.directory, { recursive: true });
-    await using cluster = await Cluster.start({ nodes: 1, stateMachines, storage });
-    await using archives = await openArchives(cluster);
-    for (const part of ['snapshot', 'log']) {
-      const removed = archives.at('removed', { ...patient, idempotencyKey: part });
-      const note = { part, list: [1.5, -7, null, 'é'], types: [new Map([[1n, new Date(2)]]), Buffer.of(3)] };
-      await expect(removed.note('another')).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
-      expect(await removed.note(note)).toBe(1);
-    }
-    await expectWhole(cluster);
-  },
-);
+test.for([
+  'archive-keys',
+  'archive-0.5.0',
+  'backup-0.5.0',
+  'archive-0.7.0',
+  'backup-0.7.0',
+  'archive-0.8.0',
+  'backup-0.8.0',
+])('the idempotency keys in %s still recognize their calls', async (name, { onTestFinished }) => {
+  const storage = { directory: join(new Children(onTestFinished).folder, 'data') };
+  if (name.startsWith('backup')) await Cluster.restore(join(stored, name), storage);
+  else cpSync(join(stored, name), storage.directory, { recursive: true });
+  await using cluster = await Cluster.start({ nodes: 1, stateMachines, storage });
+  await using archives = await openArchives(cluster);
+  for (const part of ['snapshot', 'log']) {
+    const removed = archives.at('removed', { ...patient, idempotencyKey: part });
+    const note = { part, list: [1.5, -7, null, 'é'], types: [new Map([[1n, new Date(2)]]), Buffer.of(3)] };
+    await expect(removed.note('another')).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
+    expect(await removed.note(note)).toBe(1);
+  }
+  await expectWhole(cluster);
+});
 
-test.for(['rejections', 'backup-rejections'])(
+test.for(['rejections', 'backup-rejections', 'rejections-0.8.0', 'backup-rejections-0.8.0'])(
   'the keys in %s still have their rejections',
   async (name, { onTestFinished }) => {
     const storage = { directory: join(new Children(onTestFinished).folder, 'data') };

@@ -1,5 +1,5 @@
 /** What `stored-data/write-archive.mjs` has stored. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { type CollectionType, DurableActors } from '@quorate/services';
 import { expect } from 'vitest';
 

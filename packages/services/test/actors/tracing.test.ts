@@ -169,7 +169,7 @@ test('a run of a workflow is one trace, through more turns than a trace has hops
       if (sleeps === 'child') return [first];
       for (let count = 0; count < sleeps; count++) await sleep(50);
       await waitFor('go');
-      return [first, await child('order', 'child'), await steps.look()].flat();
+      return [first, await child('order', 'child', { version: 1 }), await steps.look()].flat();
     },
   });
   await simulateShop(async ({ cluster, open }) => {

@@ -1,5 +1,5 @@
 /** The processes of a simulated app, in each way to run. */
-import type { ClusterOptions } from '@quorate/consensus';
+import type { ClusterOptions } from '@quorate/cluster';
 
 export const storage = { directory: '/data' };
 const nodes = { a: 'a:7400', b: 'b:7400', c: 'c:7400' };

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import fastifyCookie from '@fastify/cookie';
 import fastifySession from '@fastify/session';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv } from '@quorate/services';
 import { KeyvStore } from '@quorate/services/keyv';
 import { expressSessionStore, fastifySessionStore, type SessionStore } from '@quorate/services/session';
@@ -53,6 +53,18 @@ test('the cluster expires the entries of Keyv, and `clear` leaves other keys alo
   expect(await hoursLeft('keyv/keyv:')).toEqual(expect.arrayContaining([1, 2, undefined]));
   await cache.clear();
   expect([await kv.count('keyv/keyv:'), await kv.count('keyv/keyv-other:')]).toEqual([0, 1]);
+});
+
+test('a store that two namespaces share serves both, and refuses to clear', async () => {
+  const store = new KeyvStore(kv, { prefix: 'shared/' });
+  const users = new Keyv({ store, namespace: 'users' });
+  const carts = new Keyv({ store, namespace: 'carts' });
+  await Promise.all([users.set('1', 'ann'), carts.set('1', 'milk')]);
+  const errors: unknown[] = [];
+  users.on('error', (error: unknown) => errors.push(error));
+  await users.clear();
+  expect(errors).toMatchObject([{ message: expect.stringContaining('a KeyvStore of its own') }]);
+  expect([await users.get('1'), await carts.get('1')]).toEqual(['ann', 'milk']);
 });
 
 /** Returns a function that requests a path with the cookie that the server has set last. */

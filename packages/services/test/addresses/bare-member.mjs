@@ -1,5 +1,5 @@
 /** A member whose process imports the services only when it is told to. Its argument holds the options of the start. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 
 process.once('disconnect', () => process.exit());
 const { ledger, ...options } = JSON.parse(process.argv[2]);

@@ -2,10 +2,10 @@
 /** Members with addresses are exchanged while shards, files with one copy and `AvailableKv` are written. */
 import { AvailableKv, Files, Kv } from '@quorate/services';
 import { expect } from 'vitest';
-import { patient, Site, spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
-import { test } from '../../../consensus/test/platforms/both-platforms.ts';
-import { platform } from '../../../consensus/test/platforms/test-platform.ts';
-import { sleep, untilPasses } from '../../../consensus/test/platforms/waiting.ts';
+import { patient, Site, spareAddress } from '../../../cluster/test/addresses/site.ts';
+import { test } from '../../../cluster/test/platforms/both-platforms.ts';
+import { platform } from '../../../cluster/test/platforms/test-platform.ts';
+import { sleep, untilPasses } from '../../../cluster/test/platforms/waiting.ts';
 
 const long = { timeout: 600_000 };
 
@@ -90,7 +90,7 @@ test('a change that was overtaken does not direct blocks to its own members', {
   await using files = await Files.open(a, { ...patient, replicas: 1 });
   await files.writeFile('/kept', contentOf(0), patient);
   // The steps of actors run before that of the files.
-  const actor = new URL('../../../consensus/test/cluster/machines/visits-actor.mjs', import.meta.url);
+  const actor = new URL('../../../cluster/test/machines/visits-actor.mjs', import.meta.url);
   await b.spawn('overtaking', actor, { ...patient, handOver: async () => undefined });
   await a.spawn('overtaking', actor, {
     ...patient,

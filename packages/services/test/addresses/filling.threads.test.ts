@@ -1,14 +1,16 @@
 // @module-tag slow
 /** When a member with an address counts as filled. */
 import { Files, Kv, Locks } from '@quorate/services';
-import { expect, test } from 'vitest';
-import { type Member, patient, Site, spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
+import { expect } from 'vitest';
+import { type Member, patient, Site, spareAddress } from '../../../cluster/test/addresses/site.ts';
+import { test } from '../../../cluster/test/platforms/both-platforms.ts';
+import { untilPasses } from '../../../cluster/test/platforms/waiting.ts';
 
 const long = { timeout: 600_000 };
 
 function expectNotReady(member: Member, reason: RegExp): Promise<void> {
   const outcome = () => member.ready({ timeoutMs: 1_000 }).then(() => 'ready', String);
-  return expect.poll(outcome, { timeout: patient.timeoutMs }).toMatch(reason);
+  return untilPasses(async () => expect(await outcome()).toMatch(reason), patient.timeoutMs);
 }
 
 test('a new node is ready only when it is a member and has its shards and blocks', long, async (context) => {
@@ -22,7 +24,7 @@ test('a new node is ready only when it is a member and has its shards and blocks
 
   // The steps of actors run first, so this one interrupts the change before anything is copied.
   const interruption = new AbortController();
-  const actor = new URL('../../../consensus/test/cluster/machines/visits-actor.mjs', import.meta.url);
+  const actor = new URL('../../../cluster/test/machines/visits-actor.mjs', import.meta.url);
   await a.spawn('interrupting', actor, { ...patient, handOver: async () => interruption.abort() });
   // No block is copied while the lock of the repair is held.
   const locks = await Locks.open(

@@ -1,23 +1,24 @@
 // @module-tag slow
 /** The services are first used while a member is down. */
 import { Kv } from '@quorate/services';
-import { expect, test } from 'vitest';
-import { patient, Site } from '../../../consensus/test/cluster/addresses/site.ts';
+import { expect } from 'vitest';
+import { patient, Site } from '../../../cluster/test/addresses/site.ts';
+import { test } from '../../../cluster/test/platforms/both-platforms.ts';
+import { untilPasses } from '../../../cluster/test/platforms/waiting.ts';
 
 test('expiring keys do not wait for a member that is known to support them', async (context) => {
   const site = await Site.of(['a', 'b', 'c'], context);
   const [a, , c] = await Promise.all([site.start('a'), site.start('b'), site.start('c')]);
   // Only a group at level 3 accepts a Date.
-  await expect
-    .poll(
-      () =>
-        a.propose(new Date(0) as never, patient).then(
-          () => 'applied',
-          ({ code }) => code,
-        ),
-      { timeout: patient.timeoutMs },
-    )
-    .toMatch(/applied|ERR_COMMAND_FAILED/);
+  const outcome = () =>
+    a.propose(new Date(0) as never, patient).then(
+      () => 'applied',
+      ({ code }) => code,
+    );
+  await untilPasses(
+    async () => expect(await outcome()).toMatch(/applied|ERR_COMMAND_FAILED/),
+    patient.timeoutMs,
+  );
   await c.stop();
   await using kv = await Kv.open(a, patient);
   await kv.put('key', 1, { ...patient, ttlMs: 600_000 });

@@ -2,13 +2,14 @@
 /** The data of the services through a backup, a restore and a split, and through the loss of a majority. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
-import { recover, split } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import { recover } from '@quorate/cluster/maintenance/move/recover';
+import { split } from '@quorate/cluster/maintenance/move/split';
 import { AvailableKv, Files, Kv, Locks } from '@quorate/services';
 import { expect } from 'vitest';
-import { patient, Site, until } from '../../../consensus/test/cluster/addresses/site.ts';
-import { test } from '../../../consensus/test/platforms/both-platforms.ts';
-import { platform } from '../../../consensus/test/platforms/test-platform.ts';
+import { patient, Site, until } from '../../../cluster/test/addresses/site.ts';
+import { test } from '../../../cluster/test/platforms/both-platforms.ts';
+import { platform } from '../../../cluster/test/platforms/test-platform.ts';
 
 const names = ['a', 'b', 'c'];
 const keys = Array.from({ length: 12 }, (_, at) => `key-${at}`);
@@ -92,7 +93,7 @@ test(
     for (const file of platform.files.below(path('a')))
       if (file.endsWith(block)) await platform.files.remove(file);
 
-    const stateMachine = new URL('../../../consensus/test/cluster/machines/ledger.mjs', import.meta.url);
+    const stateMachine = new URL('../../../cluster/test/machines/ledger.mjs', import.meta.url);
     const plan = await recover(
       path('a'),
       path('new'),

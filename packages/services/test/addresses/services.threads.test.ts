@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { type ActorSource, Cluster, registerService, type ServiceActors } from '@quorate/consensus';
+import { type ActorSource, Cluster, registerService, type ServiceActors } from '@quorate/cluster';
 import { clientSecretOf, newSecret } from '@quorate/core/internal';
 import {
   AvailableKv,
@@ -23,7 +23,7 @@ import {
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type Child, Children, patient } from '../processes/child.ts';
 
-const machines = new URL('../../../consensus/test/cluster/machines/', import.meta.url);
+const machines = new URL('../../../cluster/test/machines/', import.meta.url);
 const ledger = new URL('ledger.mjs', machines);
 const task = new URL('../compute/task.mjs', import.meta.url);
 const polling = { timeout: patient.timeoutMs, interval: 100 };

@@ -6,7 +6,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AvailableKv, blockActorName, Files, Kv, Locks } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { patient, Site, spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
+import { patient, Site, spareAddress } from '../../../cluster/test/addresses/site.ts';
 import { SlowLine } from './slow-line.ts';
 
 const mib = 2 ** 20;

@@ -1,9 +1,9 @@
 // @module-tag slow
 /** Keys, files and jobs keep working when their leader no longer answers at the address that the others have for it. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { patient, Site, spareAddress, until } from '../../../consensus/test/cluster/addresses/site.ts';
+import { patient, Site, spareAddress, until } from '../../../cluster/test/addresses/site.ts';
 
 const names = ['a', 'b', 'c'];
 const long = { timeout: 600_000 };

@@ -1,5 +1,5 @@
 /** One process of the auction service. It takes the options of its cluster and the version of the actor. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, Jobs } from '@quorate/services';
 
 process.on('disconnect', () => process.exit(1));

@@ -1,7 +1,7 @@
 /** Auctions close through a kill, an upgrade and a restore, with two instances on a real etcd. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { test } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { closeAuctions, type Deploy } from './closing-auctions.ts';
 
 test('on etcd, no accepted bid is lost, no late bid wins, and each auction creates one job', async () => {

@@ -1,7 +1,7 @@
 /** Auctions close through a kill, an upgrade and a restore, with two instances on a real PostgreSQL. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { test } from 'vitest';
-import { RealPostgres } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { closeAuctions, type Deploy } from './closing-auctions.ts';
 
 test('on PostgreSQL, no accepted bid is lost, no late bid wins, and each auction creates one job', async () => {

@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClusterOptions } from '@quorate/consensus';
+import type { ClusterOptions } from '@quorate/cluster';
 import { expect, onTestFinished, vi } from 'vitest';
 import { AppProcess, type Message } from '../processes/app-process.ts';
 import { Children, patient } from '../processes/child.ts';

@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { AvailableKv } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { patient, promises } from './promises.ts';

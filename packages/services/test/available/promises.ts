@@ -1,5 +1,5 @@
 /** What `AvailableKv` promises, written once for the simulation and for real threads. Each test has keys of its own. */
-import type { ActorSource, ClusterFaults, SpawnServiceOptions } from '@quorate/consensus';
+import type { ActorSource, ClusterFaults, SpawnServiceOptions } from '@quorate/cluster';
 import type { ActorRef } from '@quorate/core';
 import { AvailableKv, Kv, servicesGroupName } from '@quorate/services';
 import { expect } from 'vitest';

@@ -6,13 +6,13 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { deleteOf, type KeyState, merge, neverWritten, putOf } from '../../src/available/key-state.ts';
 import { pageOfKeys } from '../../src/available/pages.ts';
-import { Store, tables } from '../../src/available/store.ts';
 import type { VersionVector } from '../../src/available/version-vector.ts';
+import { tables, VersionedKeys } from '../../src/available/versioned-keys.ts';
 import { Writer } from '../../src/available/writer.ts';
 import { range } from '../contract/steps.ts';
 
 class Node {
-  readonly store = new Store();
+  readonly store = new VersionedKeys();
   readonly #writer: Writer;
   #puts = 0;
 

@@ -1,10 +1,10 @@
 // @module-tag slow
 /** A backup receives and holds only what a restore needs, and a start beside one says so. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
-import { checkedChunks, pathOf } from '../../../consensus/src/cluster/app/content.ts';
-import { readManifest } from '../../../consensus/src/cluster/maintenance/backup/manifest.ts';
+import { checkedChunks, pathOf } from '../../../cluster/src/app/content.ts';
+import { readManifest } from '../../../cluster/src/maintenance/backup/manifest.ts';
 import { Files, Kv, Names } from '../../src/index.ts';
 import { builtInServices } from '../../src/internal.ts';
 
@@ -83,16 +83,18 @@ test('a backup receives each block once, and lists it for each node', () =>
 test.each([
   { nodes: 1 },
   { nodes: { a: 'host:7400' }, here: 'a', secret: '5f0c1e7a9b3d48c6a2e4f6081b3d5c79' },
-])('a first start of $nodes names the data that lies one level below', (options) =>
+])('a first start of $nodes fails, and names the data that lies one level below', (options) =>
   new Site().play(async (site) => {
-    await site.spawn().platform.fileSystem.makeDirectory('/data/old/unrelated');
+    const { fileSystem } = site.spawn().platform;
+    await fileSystem.makeDirectory('/data/old/config');
+    await (await fileSystem.open('/data/old/config/cluster.json', 'create')).close();
     const old = await site.spawn().start({ nodes: 1, storage: { directory: '/data/old' } });
     await old.backup('/data/friday');
     await old.stop();
-    expect(site.warnings.join()).not.toContain('starts empty');
-    await site.spawn().start({ ...options, storage: onDisk });
-    await site.world.sleep(100);
-    expect(site.warnings.join()).toContain('"old/cluster.json"');
-    expect(site.warnings.join()).toContain('"friday/backup.json"');
+    await expect(site.spawn().start({ ...options, storage: onDisk })).rejects.toMatchObject({
+      code: 'ERR_FOREIGN_DATA',
+      message: expect.stringContaining('"friday/backup.json", "old/cluster.json"'),
+    });
+    expect(await fileSystem.list('/data')).not.toContain('cluster.json');
   }),
 );

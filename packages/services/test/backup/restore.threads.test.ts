@@ -2,12 +2,12 @@
 /** The services on a cluster that was restored. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import { Files, Kv, Locks, Names } from '@quorate/services';
 import { expect } from 'vitest';
-import { startCluster, temporaryDirectory } from '../../../consensus/test/cluster/running-cluster.ts';
-import { test } from '../../../consensus/test/platforms/both-platforms.ts';
-import { platform } from '../../../consensus/test/platforms/test-platform.ts';
+import { test } from '../../../cluster/test/platforms/both-platforms.ts';
+import { platform } from '../../../cluster/test/platforms/test-platform.ts';
+import { startCluster, temporaryDirectory } from '../../../cluster/test/running-cluster.ts';
 import { accounts, keepTransferring, openAccounts, total } from './bank.ts';
 
 const timeoutMs = 30_000;

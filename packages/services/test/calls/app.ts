@@ -1,14 +1,10 @@
 /** An app with every service, on the real `Cluster` in a simulated process. */
-import {
-  type Cluster,
-  type ClusterOptions,
-  defineServiceActor,
-  defineStateMachine,
-} from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
-import { databaseService } from '@quorate/consensus/sql/internal';
+import { type Cluster, type ClusterOptions, defineServiceActor } from '@quorate/cluster';
+import { defineStateMachine } from '@quorate/consensus';
 import { defineActor } from '@quorate/core';
 import type { World } from '@quorate/simulation/internal';
+import { Database } from '@quorate/sql';
+import { databaseService } from '@quorate/sql/internal';
 import {
   AvailableKv,
   collection,
@@ -66,13 +62,15 @@ const journal = defineStateMachine({ version: 1 }, () => {
 });
 
 export const box = defineDurableActor({
-  state: { value: false as Value | false },
+  state: { value: false as Value | false, name: '' },
+  indexes: { byName: ['name'] },
   collections: { values: collection<string, Value>() },
   timers: { open: () => undefined },
   methods: {
     openLater: ({ setTimer }) => setTimer('open', Date.UTC(2100, 0)),
     keep({ state, collections }, value: Value) {
       state.value = value;
+      state.name = value.id;
       collections.values.set(value.id, value);
     },
     refuse() {
@@ -81,7 +79,10 @@ export const box = defineDurableActor({
   },
 });
 
-export const flow = defineWorkflow({ run: ({ waitFor }, value: Value) => waitFor('go').then(() => value) });
+export const flow = defineWorkflow({
+  version: 1,
+  run: ({ waitFor }, value: Value) => waitFor('go').then(() => value),
+});
 
 const echo = ({ argument }: { readonly argument: unknown }) => ({
   receive: (message: unknown) => message ?? argument,
@@ -112,12 +113,11 @@ export interface Setting {
 
 export type App = Awaited<ReturnType<typeof startApp>>;
 
-export async function startApp(world: World, { storage, shards }: Setting, warn: (line: string) => void) {
+export async function startApp(world: World, { storage, shards }: Setting) {
   const spawn = () =>
     world.machine('host').spawn({
       modules,
       services: [...builtInServices, databaseService],
-      onEvent: ({ event }, line) => event === 'warning' && warn(line),
     });
   const process = spawn();
   const cluster = await process.start({ storage, ...machines });

@@ -1,6 +1,6 @@
 // @module-tag slow
 /**
- * Every public call fixes its arguments, reports what it ignores, starts its cleanup, has a true outcome, and shows its
+ * Every public call fixes its arguments, rejects unknown options, starts its cleanup, has a true outcome, and shows its
  * caller when it fails.
  */
 import { expect, test } from 'vitest';

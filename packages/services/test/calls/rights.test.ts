@@ -1,9 +1,9 @@
 // @module-tag slow
 /** The column `right` of the table: what a named client can do with `read` on everything, and what it cannot. */
 import { isDeepStrictEqual } from 'node:util';
-import { databaseService } from '@quorate/consensus/sql/internal';
 import { clientSecretOf } from '@quorate/core/internal';
 import { World } from '@quorate/simulation/internal';
+import { databaseService } from '@quorate/sql/internal';
 import { expect, test } from 'vitest';
 import { builtInServices } from '../../src/internal.ts';
 import { type App, machines, modules, openServices, patient } from './app.ts';

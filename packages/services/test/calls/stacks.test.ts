@@ -55,7 +55,7 @@ test("refusals and timeouts show their own caller, and the app's errors stay as 
   try {
     await world.complete(
       'the calls',
-      startApp(world, { storage: { directory: '/data' } }, () => {}).then(failCalls),
+      startApp(world, { storage: { directory: '/data' } }).then(failCalls),
       600_000,
     );
   } finally {

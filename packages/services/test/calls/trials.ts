@@ -34,6 +34,8 @@ export interface Row<Given = unknown> {
   readonly right?: 'read';
   /** It has to take effect whatever its options are. */
   readonly isCleanup?: true;
+  /** Apps pass it as a callback, so it has to ignore an unknown option. */
+  readonly isCallback?: true;
   /** Its trials would disturb each other, so they take turns. */
   readonly isExclusive?: true;
   /** It has neither `signal` nor `timeoutMs`. */
@@ -98,8 +100,8 @@ class Trial {
   }
 
   /** Returns the rule that the call has broken, if any. */
-  async judge(app: App, warnings: readonly string[], isRestarted: boolean): Promise<string | undefined> {
-    const problem = this.#judgeOutcome(warnings) ?? (await this.#judgeEffect(app, isRestarted));
+  async judge(app: App, isRestarted: boolean): Promise<string | undefined> {
+    const problem = this.#judgeOutcome() ?? (await this.#judgeEffect(app, isRestarted));
     const { kind, at = '' } = { at: undefined, ...this.disturbance };
     const outcome =
       this.#outcome && ('error' in this.#outcome ? `${this.#code}: ${this.#outcome.error}` : 'success');
@@ -112,19 +114,17 @@ class Trial {
       : undefined;
   }
 
-  #judgeOutcome(warnings: readonly string[]): string | undefined {
+  #judgeOutcome(): string | undefined {
     const { row, disturbance } = this;
     const outcome = this.#outcome;
     if (outcome === undefined) return 'it never settled';
+    if ('error' in outcome && disturbance.kind === 'an unknown option' && row.isCallback)
+      return 'it failed as a callback';
     if ('error' in outcome)
       return allowedCodes[disturbance.kind].includes(String(outcome.code))
         ? this.#judgeStack(outcome.error)
         : 'it failed';
-    if (
-      disturbance.kind === 'an unknown option' &&
-      !warnings.some((line) => line.includes(`unknown${this.id}`))
-    )
-      return 'the option was ignored in silence';
+    if (disturbance.kind === 'an unknown option' && !row.isCallback) return 'the option was ignored';
     if (disturbance.kind === 'an aborted signal' && !row.isCleanup) return 'the signal was ignored';
     return row.effect === undefined && !this.#isIntact(outcome.result)
       ? `it gave ${inspect(outcome.result)}`
@@ -223,14 +223,12 @@ class Site {
   readonly problems: string[] = [];
   readonly #world: World;
   readonly #setting: Setting;
-  readonly #warnings: string[];
   readonly #usualMs = new Map<Row, number>();
   #app!: App;
 
-  constructor(world: World, setting: Setting, warnings: string[]) {
+  constructor(world: World, setting: Setting) {
     this.#world = world;
     this.#setting = setting;
-    this.#warnings = warnings;
   }
 
   async try(rows: readonly (readonly [string, Row])[]): Promise<void> {
@@ -255,7 +253,7 @@ class Site {
   }
 
   async #start(): Promise<void> {
-    this.#app = await startApp(this.#world, this.#setting, (line) => this.#warnings.push(line));
+    this.#app = await startApp(this.#world, this.#setting);
   }
 
   async #runTogether(trials: readonly Trial[]): Promise<void> {
@@ -289,9 +287,7 @@ class Site {
   }
 
   async #judge(trials: readonly Trial[], isRestarted: boolean): Promise<void> {
-    const problems = await Promise.all(
-      trials.map((one) => one.judge(this.#app, this.#warnings, isRestarted)),
-    );
+    const problems = await Promise.all(trials.map((one) => one.judge(this.#app, isRestarted)));
     this.problems.push(...problems.filter((problem) => problem !== undefined));
   }
 }
@@ -302,18 +298,11 @@ export async function problemsOf(
   setting: Setting,
 ): Promise<string[]> {
   const world = new World({ seed: 1 });
-  const warnings: string[] = [];
-  const noteWarning = ({ name, message }: Error) => name === 'QuorateWarning' && warnings.push(message);
-  const site = new Site(world, setting, warnings);
-  process.on('warning', noteWarning);
+  const site = new Site(world, setting);
   try {
     await world.complete('the trials', site.try(rows), 3_600_000);
   } finally {
-    process.off('warning', noteWarning);
     world.end();
   }
-  const unfounded = warnings.filter(
-    (line) => /is ignored|is undefined/.test(line) && !/unknownid\d/.test(line),
-  );
-  return [...new Set([...site.problems, ...unfounded])];
+  return [...new Set(site.problems)];
 }

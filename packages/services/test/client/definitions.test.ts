@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Real clusters in simulated processes, each with its own registry of services. */
-import type { ClusterOptions } from '@quorate/consensus';
-import { ServiceRegistry } from '@quorate/consensus/internal';
+import type { ClusterOptions } from '@quorate/cluster';
+import { ServiceRegistry } from '@quorate/cluster/groups/service-registry';
 import { type Process, World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { builtInServices } from '../../src/definitions.ts';

@@ -1,4 +1,4 @@
-import { provideEnvironment } from '@quorate/consensus/internal';
+import { provideEnvironment } from '@quorate/cluster/groups/environment';
 import { type Clock, CodedError, systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { TunedWork } from '../../src/client/tuned-work.ts';

@@ -3,10 +3,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { startCluster, temporaryDirectory } from '../../../consensus/test/cluster/running-cluster.ts';
-import { inWorld } from '../../../consensus/test/platforms/both-platforms.ts';
+import { inWorld } from '../../../cluster/test/platforms/both-platforms.ts';
+import { startCluster, temporaryDirectory } from '../../../cluster/test/running-cluster.ts';
 import { isInCi } from '../../../core/test/ci-sample.ts';
 import { contract } from './contract.ts';
 import { deadHolder } from './leases.ts';

@@ -1,5 +1,6 @@
 /** The state machine of the services, which also counts on each replica how often it evaluates the query of a lease's waiters. */
-import type { GroupSource, StateMachineDefinition } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster';
+import type { StateMachineDefinition } from '@quorate/consensus';
 import { serviceStateMachines, servicesGroupName } from '@quorate/services';
 
 const countingOf = (services: StateMachineDefinition): StateMachineDefinition => ({

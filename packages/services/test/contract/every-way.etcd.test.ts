@@ -1,6 +1,6 @@
 /** The contract of the public API with two instances on a real etcd. */
 import { afterAll, describe } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { testContract } from './every-way.ts';
 
 let server: RealEtcd | undefined;

@@ -1,6 +1,6 @@
 /** The contract of the public API with two instances on a real PostgreSQL, one of them behind pgbouncer. */
 import { afterAll, describe } from 'vitest';
-import { RealPostgres, urlOf } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { RealPostgres, urlOf } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { testContract } from './every-way.ts';
 
 let server: RealPostgres | undefined;

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster, type ClusterOptions, type ConnectOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions, type ConnectOptions } from '@quorate/cluster';
 import { AvailableKv, type Collection, DurableActors, Files, Jobs, Kv, Names } from '@quorate/services';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expectQueries, ticketsModule } from '../actors/indexes/desk.ts';
 import { accountModule, openAccounts } from '../actors/open-accounts.ts';
 import type { Deploy } from '../auctions/closing-auctions.ts';
 import { exact } from './exact-watches.ts';
@@ -19,7 +20,7 @@ import { outcomeOf } from './steps.ts';
 import { patient } from './test-cluster.ts';
 import { bank } from './transactions.ts';
 
-const machines = new URL('../../../consensus/test/cluster/machines/', import.meta.url);
+const machines = new URL('../../../cluster/test/machines/', import.meta.url);
 const task = new URL('../compute/task.mjs', import.meta.url);
 const stateMachine = new URL('ledger.mjs', machines);
 const stateMachines = {
@@ -27,6 +28,7 @@ const stateMachines = {
   notebook: new URL('../actors/notebook.mjs', import.meta.url),
   journal: new URL('../actors/journal.mjs', import.meta.url),
   debts: debtsModule,
+  tickets: ticketsModule(),
   left: accountModule,
   right: accountModule,
 };
@@ -113,6 +115,9 @@ export function testContract(deploy: Deploy): void {
     }
     assert.deepEqual(await actors.get('a', patient), values);
   });
+
+  test('queries across durable actors follow the changes of another process', () =>
+    expectQueries(first, caller));
 
   test('durable actors get replies from other actors and from jobs, also while all processes call one', async () => {
     await using jobs = await Jobs.open(first, { ...patient, concurrency: 1 });

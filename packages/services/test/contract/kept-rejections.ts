@@ -1,5 +1,5 @@
-/** What the option `keepsRejection` promises, wherever the actors are kept. */
-import type { GroupSource } from '@quorate/consensus';
+/** What an idempotency key promises about rejections, wherever the actors are kept. */
+import type { GroupSource } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import { expect } from 'vitest';
 import debts from '../actors/debts.mjs';
@@ -7,7 +7,7 @@ import { patient } from './test-cluster.ts';
 
 export const debtsModule = new URL('../actors/debts.mjs', import.meta.url);
 export const openDebts = (cluster: GroupSource) => DurableActors.open(cluster, 'debts', debts, patient);
-export const keeping = (idempotencyKey: string) => ({ ...patient, idempotencyKey, keepsRejection: true });
+export const keeping = (idempotencyKey: string) => ({ ...patient, idempotencyKey });
 
 /** All that a caller can see of an error, except its stack. */
 export function errorOf(call: Promise<unknown>): Promise<unknown> {
@@ -44,8 +44,8 @@ export async function expectKeptRejections(one: GroupSource, other: GroupSource)
     undefined,
     [],
   ]);
-  const unkept = await errorOf(here.at('ada', { ...patient, idempotencyKey: 'unkept' }).pay(5));
-  expect(first, 'the same error as without the option').toEqual({
+  const unkept = await errorOf(here.at('ada', patient).pay(5));
+  expect(first, 'the same error as without a key').toEqual({
     ...Object(unkept),
     details: Object(first).details,
   });
@@ -64,13 +64,13 @@ export async function expectKeptRejections(one: GroupSource, other: GroupSource)
   await here.at('ada', patient).charge(10);
   expect((await next).value, 'the rejection has woken no watch').toEqual({ owed: 20 });
 
-  for (const keepsRejection of [true, false, undefined]) {
-    const at = (key: string) => there.at('ada', { ...keeping(key), keepsRejection });
+  for (const actors of [here, there]) {
+    const at = (key: string) => actors.at('ada', keeping(key));
     expect(await errorOf(at('absent').pay(5))).toEqual(first);
     expect(await errorOf(at('present').pay(11))).toEqual(present);
     expect(await errorOf(at('invalid').validate())).toEqual(invalid);
     await expect(at('present').pay(1)).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
-    expect(await at('unkept').pay(5)).toBe(15);
+    expect(await at('new').pay(5)).toBe(15);
     expect(await at('bug').fail()).toBe(15);
   }
   expect([await here.get('ada', patient), await ids()]).toEqual([{ owed: 15 }, ['ada']]);

@@ -1,6 +1,6 @@
 /** The contract of leases. */
 import assert from 'node:assert/strict';
-import type { GroupSource } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster';
 import { Kv, type Lease } from '@quorate/services';
 import { expect } from 'vitest';
 import {

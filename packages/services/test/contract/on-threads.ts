@@ -1,5 +1,7 @@
 /** Runs a test of the contract on real or simulated threads, in groups of its own, so that the next can use the cluster. */
-import type { CallOptions, Cluster, GroupSource } from '@quorate/consensus';
+
+import type { Cluster, GroupSource } from '@quorate/cluster';
+import type { CallOptions } from '@quorate/consensus';
 import { type Clock, CodedError, seededRandom } from '@quorate/core';
 import { servicesGroupName } from '@quorate/services';
 import { type ContractTest, otherAlgorithm, patient, type TestClient } from './test-cluster.ts';

@@ -23,7 +23,7 @@ const state = 'services/src/state/services-state.ts#ServicesState';
 const lockTable = 'services/src/state/lock-table.ts#LockTable';
 const certainForMs = 'services/src/lease/lease-keeper.ts#LeaseKeeper#certainForMs';
 
-const noWakeEntries = doesNothing('consensus/src/replication/replica/proposals.ts#Proposals#proposeWake');
+const noWakeEntries = doesNothing('consensus/src/replica/proposals.ts#Proposals#proposeWake');
 
 const requestsOf = (table: LockTable) => [...table.rows()].filter((row) => row[0] === 'request');
 
@@ -63,7 +63,7 @@ function leaderEndsLeases(cluster: () => TestCluster): Removal[] {
 function newLeaderEndsLeases(): Removal[] {
   let isNewLeader = false;
   return [
-    method('consensus/src/replication/state/lease-time.ts#LeaseTime#apply', (apply) => (self, stamp) => {
+    method('consensus/src/state/lease-time.ts#LeaseTime#apply', (apply) => (self, stamp) => {
       isNewLeader = stamp.reign > self.reign;
       apply.call(self, stamp);
     }),
@@ -172,7 +172,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'only half of the idle time counts',
     plant: () => [
       method(
-        'consensus/src/replication/state/lease-time.ts#LeaseTime#apply',
+        'consensus/src/state/lease-time.ts#LeaseTime#apply',
         (apply) => (self, stamp) => apply.call(self, { ...stamp, timeMs: Math.floor(stamp.timeMs / 2) }),
       ),
     ],

@@ -2,8 +2,8 @@
 
 import { decodeValue } from '@quorate/core';
 import { decodeReplicaMessage } from '../../../consensus/src/format/message-codec.ts';
-import { answer } from '../../../consensus/src/replication/replica/clients.ts';
-import type { ReplicatedState } from '../../../consensus/src/replication/state/replicated-state.ts';
+import { answer } from '../../../consensus/src/replica/clients.ts';
+import type { ReplicatedState } from '../../../consensus/src/state/replicated-state.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import type { ShardAccess } from '../../src/transactions/coordinator.ts';
 import { doesNothing, onlyWrittenKeys, type PlantedBug, validatesOnly } from './planting.ts';
@@ -20,32 +20,26 @@ function formerMembersAnswer(cluster: () => TestCluster): Removal[] {
   const leftBehind = new Map<object, ReplicatedState>();
   let lastApplied: ReplicatedState;
   return [
-    method(
-      'consensus/src/replication/state/replicated-state.ts#ReplicatedState#apply',
-      (apply) => (self, entry) => {
-        lastApplied = self;
-        return apply.call(self, entry);
-      },
-    ),
-    method('consensus/src/replication/replica/replica.ts#Replica#sealed', (sealed) => (self, next) => {
+    method('consensus/src/state/replicated-state.ts#ReplicatedState#apply', (apply) => (self, entry) => {
+      lastApplied = self;
+      return apply.call(self, entry);
+    }),
+    method('consensus/src/replica/replica.ts#Replica#sealed', (sealed) => (self, next) => {
       if (!next.members.includes(self.status().node)) leftBehind.set(self, lastApplied);
       sealed.call(self, next);
     }),
     method(
-      'consensus/src/node/replica-slot.ts#ReplicaSlot#place',
+      'cluster/src/node/replica-slot.ts#ReplicaSlot#place',
       (place) => (self, placement) => cluster().clock.after(20_000, () => place.call(self, placement)),
     ),
-    method(
-      'consensus/src/replication/replica/replica.ts#Replica#receive',
-      (receive) => (self, wire, client, from) => {
-        const message = decodeReplicaMessage(wire);
-        const state = leftBehind.get(self);
-        if (message.type !== 'read' || state === undefined) return receive.call(self, wire, client, from);
-        const { request } = message;
-        const answers = state.query(decodeValue(message.queries) as unknown[]);
-        answer({ client, request }, { type: 'answers', request, index: state.appliedIndex, answers });
-      },
-    ),
+    method('consensus/src/replica/replica.ts#Replica#receive', (receive) => (self, wire, client, from) => {
+      const message = decodeReplicaMessage(wire);
+      const state = leftBehind.get(self);
+      if (message.type !== 'read' || state === undefined) return receive.call(self, wire, client, from);
+      const { request } = message;
+      const answers = state.query(decodeValue(message.queries) as unknown[]);
+      answer({ client, request }, { type: 'answers', request, index: state.appliedIndex, answers });
+    }),
   ];
 }
 

@@ -1,8 +1,7 @@
 // @module-tag slow
 /** A value is fixed when the call is made, and comes back as it was, by every way in and out. */
 import assert from 'node:assert';
-import { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster } from '@quorate/cluster';
 import type { CodedError } from '@quorate/core';
 import {
   AvailableKv,
@@ -13,6 +12,7 @@ import {
   Locks,
   Names,
 } from '@quorate/services';
+import { Database } from '@quorate/sql';
 import { expect, test } from 'vitest';
 import { all } from '../../../core/test/sequences.ts';
 import { Children } from '../processes/child.ts';

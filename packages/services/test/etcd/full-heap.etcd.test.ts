@@ -1,6 +1,6 @@
 /** The heap of an instance on etcd has the same guard as that of a member. */
 import { test } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { Children } from '../processes/child.ts';
 import { expectWayOutOfFullHeap } from '../processes/full-heap.ts';
 

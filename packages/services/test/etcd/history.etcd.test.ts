@@ -1,8 +1,8 @@
 /** What Quorate keeps by itself must not fill the quota: the watch history, the logs and the results of jobs. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { eventually } from '../../../core/test/eventually.ts';
+import { patient, RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { Jobs, Kv } from '../../src/index.ts';
 import { startInstance } from './instances.ts';
 

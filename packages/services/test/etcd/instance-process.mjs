@@ -1,5 +1,5 @@
 /** An instance that answers its parent's calls, one at a time. Arguments: `storage.etcd` as JSON, and a state machine. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv, Locks } from '@quorate/services';
 
 const patient = { timeoutMs: 60_000 };

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kv, Locks } from '@quorate/services';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { eventually } from '../../../core/test/eventually.ts';
+import { patient, RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { forkInstance, machine, otherApp, startInstance, Writers } from './instances.ts';
 import { usedBytes } from './weighed.mjs';
 

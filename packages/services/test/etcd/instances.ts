@@ -2,14 +2,14 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
-import { Cluster, type ClusterOptions, type EtcdOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions, type EtcdOptions } from '@quorate/cluster';
 import { type CodedError, hasCode } from '@quorate/core';
 import { expect, onTestFinished } from 'vitest';
-import { patient } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { eventually } from '../../../core/test/eventually.ts';
+import { patient } from '../../../storage/test/stores/etcd/real-etcd.ts';
 
 export const machine = (name: string): URL =>
-  new URL(`../../../consensus/test/cluster/machines/${name}.mjs`, import.meta.url);
+  new URL(`../../../cluster/test/machines/${name}.mjs`, import.meta.url);
 
 /** It has the ledger's version, and gives other results. */
 export const otherApp = new URL('?snapshot=generator', machine('counter'));

@@ -1,10 +1,10 @@
 /** Moving into a real etcd and out of it. The code of the guide is from here. */
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { AvailableKv, Files, Kv, Locks } from '@quorate/services';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { patient, RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { machine, otherApp, startInstance, Writers } from './instances.ts';
 
 let server: RealEtcd;

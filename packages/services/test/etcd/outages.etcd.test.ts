@@ -1,12 +1,12 @@
 /** An etcd that is down, full, or restored from its own backup: what calls report, and what is kept. */
 import { join } from 'node:path';
-import { Cluster, type EtcdOptions } from '@quorate/consensus';
-import { openEtcdStore } from '@quorate/consensus/internal';
+import { Cluster, type EtcdOptions } from '@quorate/cluster';
 import type { CodedError } from '@quorate/core';
 import { Locks } from '@quorate/services';
+import { openEtcdStore } from '@quorate/storage/stores/etcd/etcd-store';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { eventually } from '../../../core/test/eventually.ts';
+import { patient, RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { machine, startInstance, Writers } from './instances.ts';
 
 const quotaBytes = 8 * 2 ** 20;

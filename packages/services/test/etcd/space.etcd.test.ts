@@ -1,8 +1,8 @@
 /** The warnings and rejections that come before etcd's quota is exceeded. */
-import { openEtcdStore } from '@quorate/consensus/internal';
+import { openEtcdStore } from '@quorate/storage/stores/etcd/etcd-store';
 import { expect, onTestFinished, test } from 'vitest';
-import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { eventually } from '../../../core/test/eventually.ts';
+import { patient, RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { startInstance } from './instances.ts';
 
 test('health warns of a nearly full quota, and of an etcd that was never compacted', async () => {

@@ -1,6 +1,6 @@
-import { Database } from '@quorate/consensus/sql';
+import { Database } from '@quorate/sql';
 import { expect, onTestFinished, test } from 'vitest';
-import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { patient, RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { startInstance } from './instances.ts';
 
 test('a stream sees one moment during a long write', async () => {

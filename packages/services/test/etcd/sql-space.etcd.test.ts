@@ -1,8 +1,8 @@
 /** A database on an etcd whose quota is nearly used. */
-import { Database } from '@quorate/consensus/sql';
+import { Database } from '@quorate/sql';
 import { expect, onTestFinished, test } from 'vitest';
-import { patient, RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { eventually } from '../../../core/test/eventually.ts';
+import { patient, RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { startInstance } from './instances.ts';
 
 test('SQL writes stop before the quota is exceeded, and resume after a compaction', async () => {

@@ -3,7 +3,7 @@
 import { mkdtemp, open, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { Files } from '@quorate/services';
 import { afterAll, beforeAll, describe, test } from 'vitest';

@@ -1,7 +1,7 @@
 /** What a test of the files needs of a cluster, so that it is written once for the simulation and for real threads. */
 import assert from 'node:assert/strict';
 import { createHash, hash } from 'node:crypto';
-import type { ActorSource, ClusterFaults, ServiceActors } from '@quorate/consensus';
+import type { ActorSource, ClusterFaults, ServiceActors } from '@quorate/cluster';
 import type { Clock } from '@quorate/core';
 import type { BlockMessage } from '../../src/files/block-message.ts';
 import { intercepted } from '../intercept.ts';

@@ -1,6 +1,6 @@
 // @module-tag slow
-/** Files while the members change, step by step. `changing-members.test.ts` does the same at random and under faults. */
-import type { ChangeProgress } from '@quorate/consensus';
+/** Files while the members change, step by step. `changing-members.isolated.test.ts` does the same at random and under faults. */
+import type { ChangeProgress } from '@quorate/cluster';
 import { expect, test } from 'vitest';
 import { Files, type FilesOptions } from '../../src/index.ts';
 import { codeOf } from '../calm-cluster.ts';

@@ -3,7 +3,7 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Files } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
 import { blockBytes, contentOf } from './files-cluster.ts';

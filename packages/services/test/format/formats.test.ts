@@ -1,6 +1,6 @@
-import { newestFormats, servicesKey } from '@quorate/consensus/internal';
+import { newestFormats, servicesKey } from '@quorate/consensus/format/formats';
 import { expect, test } from 'vitest';
-import database from '../../../consensus/src/sql/database-machine.ts';
+import database from '../../../sql/src/database-machine.ts';
 import { defineDurableActor, servicesGroupName } from '../../src/index.ts';
 import services from '../../src/machine.ts';
 

@@ -21,7 +21,7 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-deployments-')))
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const app = (task: string): string => `
-  import { Cluster } from '@quorate/consensus';
+  import { Cluster } from '@quorate/cluster';
   import { Jobs } from '@quorate/services';
   const cluster = await Cluster.start({ nodes: 1, storage: 'memory' });
   cluster.on('warning', ({ message }) => console.log(message));
@@ -42,7 +42,7 @@ test('an app from standard input with a preloaded module and a heap flag runs ta
 
 test('with a shared node_modules, tasks are named relative to the release, and earlier names still load', () => {
   const [modules, release] = [join(folder, 'shared/node_modules'), join(folder, 'releases/7')];
-  for (const name of ['core', 'storage', 'consensus', 'services'])
+  for (const name of ['core', 'storage', 'consensus', 'cluster', 'sql', 'services', 'web'])
     cpSync(join(checkout, 'packages', name), join(modules, '@quorate', name), {
       recursive: true,
       filter: (path) =>

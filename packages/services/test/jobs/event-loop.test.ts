@@ -45,7 +45,7 @@ test('a task that ignores its signal loses its slot, is named, and has no later 
     expect(warnings[0]).toMatch(/no-such-file\.js of the job "deaf" still runs 1000 ms after it was aborted/);
   }));
 
-test('close does not wait for a task that never ends, and hands its job back', () =>
+test('close hands back the job of a task that never ends', () =>
   inWorld(async ({ world, cluster }) => {
     const jobs = await Jobs.open(cluster, {
       ...withTask(() => new Promise(() => undefined)),
@@ -116,11 +116,19 @@ test.each<[JobsOptions, JobsOptions, number]>([
   [replacing, { work: [] }, 0],
   [{ threads: false }, replacing, 1],
   [replacing, replacing, 0],
-])('only workers that would bypass modules cause a warning, case %#', (first, second, count) =>
-  inWorld(async ({ cluster, warnings }) => {
-    await Jobs.open(cluster, first);
-    await Jobs.open(cluster, second);
-    expect(warnings).toEqual(Array(count).fill(expect.stringContaining('the option modules')));
+])('only workers that would bypass modules are refused, case %#', (first, second, count) =>
+  inWorld(async ({ cluster }) => {
+    const refusalsOf = async (...opens: Promise<Jobs>[]) => {
+      const outcomes = await Promise.allSettled(opens);
+      for (const one of outcomes) if (one.status === 'fulfilled') await one.value.close();
+      return outcomes.flatMap((one) => (one.status === 'rejected' ? [one.reason.message] : []));
+    };
+    const expected = Array(count).fill(expect.stringContaining('Close the other Jobs first'));
+    const opened = Jobs.open(cluster, first);
+    await opened;
+    expect(await refusalsOf(opened, Jobs.open(cluster, second))).toEqual(expected);
+    expect(await refusalsOf(Jobs.open(cluster, first), Jobs.open(cluster, second))).toEqual(expected);
+    expect(await refusalsOf(Jobs.open(cluster, second))).toEqual([]);
   }),
 );
 
@@ -174,7 +182,7 @@ test('a task can use its Jobs during a drain, and nothing can afterwards', () =>
 
 test.each([
   ['a drain', (jobs: Jobs) => jobs.close({ drainMs: 2_000 })],
-  ['close', (jobs: Jobs) => jobs.close()],
+  ['close', (jobs: Jobs) => jobs.close({ drainMs: 0 })],
   ['disposal', (jobs: Jobs) => jobs[Symbol.asyncDispose]()],
 ])('%s uses up no retry of a task that waits for another job', (_, end) =>
   inWorld(async ({ world, cluster }) => {

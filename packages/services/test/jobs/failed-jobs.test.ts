@@ -16,7 +16,7 @@ const order = defineDurableActor({
   tasks: { pay: taskUrl },
   methods: {
     forget: ({ enqueue }) => enqueue('pay', null),
-    pay: ({ enqueue }) => enqueue('pay', null, { reply: 'paid' }),
+    pay: ({ enqueue }) => enqueue('pay', null, { reply: 'paid', retries: 0 }),
     errors: ({ state }) => state.errors,
   },
   replies: { paid: ({ state }, reply: Reply) => void state.errors.push(reply.ok || reply.error) },
@@ -47,12 +47,12 @@ test.each([
       return warnings.splice(0);
     };
     await expect(jobs.run(taskUrl, null)).rejects.toThrow('declined');
-    expect(await warningsAfter(jobs.enqueue(taskUrl, null, { id: 'first' }), 10_000)).toEqual([
+    expect(await warningsAfter(jobs.enqueue(taskUrl, null, { id: 'first', retries: 3 }), 10_000)).toEqual([
       expect.stringMatching(
         /attempt of the job "first" .*no-such-file\.js\) ended with an error: TypeError: declined\n.*failed-jobs\.test\.ts.*the reason/s,
       ),
     ]);
-    expect(await warningsAfter(jobs.enqueue(taskUrl, null), 10_000)).toEqual([]);
+    expect(await warningsAfter(jobs.enqueue(taskUrl, null, { retries: 3 }), 10_000)).toEqual([]);
     expect(await warningsAfter(jobs.schedule('tick', otherUrl, null, { everyMs: 10_000 }), 45_000)).toEqual([
       expect.stringMatching(/"tick@.*other\.js/),
     ]);

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { environmentOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/cluster/groups/environment';
 import { systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { Assignment } from '../../src/format/job-messages.ts';

@@ -1,5 +1,5 @@
 /** A whole simulated process, for tests of jobs that need its warnings or its shutdown. */
-import type { Cluster, ClusterOptions } from '@quorate/consensus';
+import type { Cluster, ClusterOptions } from '@quorate/cluster';
 import { World } from '@quorate/simulation/internal';
 import { defineTask, type JobsOptions, type TaskContext } from '../../src/index.ts';
 import { builtInServices, simulatedWorkerModules } from '../../src/internal.ts';

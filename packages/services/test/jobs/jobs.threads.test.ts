@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
@@ -147,7 +147,7 @@ describe('on one cluster', () => {
 test('threads end at close and with their node, and the process ends', async () => {
   const program = `
     import { setTimeout as sleep } from 'node:timers/promises';
-    import { Cluster } from '@quorate/consensus';
+    import { Cluster } from '@quorate/cluster';
     import { Jobs } from '@quorate/services';
     const count = ({ workers }) => workers.reduce((sum, worker) => sum + 1 + count(worker), 0);
     const threads = () => count(process.report.getReport());
@@ -158,7 +158,7 @@ test('threads end at close and with their node, and the process ends', async () 
     const before = threads();
     await loop(jobs);
     console.log(threads() - before);
-    await jobs.close();
+    await jobs.close({ drainMs: 0 });
     while (threads() > before) await sleep(100);
     await loop(await Jobs.open(cluster));
     await cluster.faults.kill('a');

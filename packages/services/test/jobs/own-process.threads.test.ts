@@ -7,7 +7,7 @@ import { test } from 'vitest';
 async function outputOf(body: string): Promise<object> {
   const program = `
     import { setTimeout as sleep } from 'node:timers/promises';
-    import { Cluster } from '@quorate/consensus';
+    import { Cluster } from '@quorate/cluster';
     import { Jobs } from '@quorate/services';
     const threads = () => process.report.getReport().workers.length;
     const task = new URL('../compute/task.mjs', '${import.meta.url}');

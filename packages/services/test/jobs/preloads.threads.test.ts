@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { Children } from '../processes/child.ts';
 
 const app = `
-  import { Cluster } from '@quorate/consensus';
+  import { Cluster } from '@quorate/cluster';
   import { Jobs } from '@quorate/services';
   const task = new URL(${JSON.stringify(new URL('../compute/task.mjs', import.meta.url))});
   const cluster = await Cluster.start({ nodes: 1, storage: 'memory' });

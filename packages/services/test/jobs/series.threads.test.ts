@@ -1,6 +1,6 @@
 // @module-tag slow
 /** Short tasks go to their thread in series. One that blocks or ends the thread must not affect the others. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Jobs } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
 

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { threadFlagsOf } from '@quorate/consensus/internal';
+import { threadFlagsOf } from '@quorate/cluster/platform/thread-flags';
 import { heapLimitWarning } from '@quorate/core/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { cpuQuota } from '../../src/jobs/process/usable-cores.ts';

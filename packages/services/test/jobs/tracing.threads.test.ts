@@ -2,7 +2,7 @@
 /** The traces of plain jobs, with the real OpenTelemetry SDK. */
 import * as otel from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { enableTracing, Jobs, Kv } from '@quorate/services';
 import { beforeEach, expect, test } from 'vitest';
 import { patient } from '../processes/child.ts';

@@ -2,8 +2,8 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
-import { readStoredCluster } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import { readStoredCluster } from '@quorate/cluster/maintenance/inspection/stored-cluster';
 import { DurableActors, Kv } from '@quorate/services';
 import { StoredServices } from '@quorate/services/internal';
 import { expect, onTestFinished, test } from 'vitest';

@@ -3,7 +3,7 @@
  * After a blocked event loop, Node may deliver an answer before it runs the timers that are overdue. The orders that the
  * services promise must hold anyway, so these tests keep the timers of a client from firing at all.
  */
-import type { GroupSource } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster';
 import { simulateCluster } from '@quorate/simulation';
 import { expect, test } from 'vitest';
 import { Kv, Locks, Names, serviceStateMachines } from '../../src/index.ts';

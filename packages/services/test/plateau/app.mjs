@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, Kv } from '@quorate/services';
+import { Database } from '@quorate/sql';
 import { useUpDescriptors } from '../shortage/descriptors.mjs';
 import { measureProcess } from './gauges.mjs';
 import { loadOptions, namesJob, openLoad, patient, smallLogs } from './load.mjs';

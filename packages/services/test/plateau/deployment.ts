@@ -1,7 +1,7 @@
 /** The processes of `app.mjs`: three members and a restricted client, or three instances on PostgreSQL. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { namedSecretOf, newKeyId, newSecret } from '@quorate/core/internal';
 import pg from 'pg';
 import { withPostgres } from '../../../bench/dist/commands/peers/postgres-server.js';

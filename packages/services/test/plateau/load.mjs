@@ -1,9 +1,9 @@
 /** Uses every service with a constant amount of live data. Names are never reused, so that a forgotten one shows. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, Files, Jobs, Kv, Locks, Workflows, workflowActorUrl } from '@quorate/services';
+import { Database } from '@quorate/sql';
 import { commandKind } from '../../dist/format/message.js';
 import { servePages } from './pages.mjs';
 import room, { keptLines } from './room.mjs';
@@ -71,7 +71,7 @@ export async function openLoad(
   const files = hasFiles ? await Files.open(cluster, leased) : undefined;
   const hosts = await DurableActors.open(cluster, 'hosts', visitor, { ...patient, jobs });
   const rooms = await DurableActors.open(cluster, 'rooms', room, patient);
-  const trips = await Workflows.open(cluster, 'trips', trip, { ...leased, eager: true });
+  const trips = await Workflows.open(cluster, 'trips', trip, leased);
   await Workflows.open(cluster, 'legs', leg, leased);
   const openPage = await servePages(rooms, trips, patient);
   const db = await Database.open(cluster, 'notes', patient);
@@ -178,7 +178,7 @@ export async function openLoad(
     async workflows(id) {
       await trips.at(`${id}`, patient).start(note);
       if (id > 1) await endTrip(id - 1);
-      await trips.at(`${id - 2}`, patient).remove();
+      await trips.at(`${id - 2}`, patient).remove({ force: true });
     },
     async sql(id) {
       await db.run('insert or replace into notes values (?, ?)', [id, note.repeat(5)], patient);

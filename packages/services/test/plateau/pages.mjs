@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { connect } from '@quorate/services/browser';
-import { expose } from '@quorate/services/http';
+import { connect } from '@quorate/web/browser';
+import { expose } from '@quorate/web/http';
 import { z } from 'zod';
 
 /** @returns a function that opens a page, and closes it once it has seen its own line */

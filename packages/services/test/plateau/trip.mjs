@@ -16,7 +16,7 @@ export const trip = defineWorkflow({
     });
     await call('guests', `trip/${id}`).visit(note);
     const approval = await Promise.race([waitFor('approval'), sleep(monthMs)]);
-    return child('legs', booked + approval);
+    return child('legs', booked + approval, { version: 1 });
   },
 });
 

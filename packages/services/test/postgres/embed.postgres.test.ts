@@ -1,7 +1,8 @@
-/** `embed` on PostgreSQL, with the actors in rows. */
+/** `embed` on PostgreSQL. */
 import { expect, test } from 'vitest';
-import { commandLoop, roomApp, startServer } from '../../../../install/embed/room-app.ts';
-import { RealPostgres } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { expectRenamesToBeStopped, Releases } from '../../../../test/install/embed/releases.ts';
+import { commandLoop, roomApp, startServer } from '../../../../test/install/embed/room-app.ts';
+import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 
 test('each prefix has one cluster, which reloads and closes without failing a call in flight', async () => {
   await using postgres = await RealPostgres.start();
@@ -33,3 +34,31 @@ test('each prefix has one cluster, which reloads and closes without failing a ca
     return [greeting, ...(await Promise.all(calls))];`);
   expect(second).toEqual(['Hello, Ann!', 11, null]);
 });
+
+test.each(['log', 'rows'])(
+  'a renamed kind is rejected, and an unlisted one is named, in the %s',
+  async (actors) => {
+    await using postgres = await RealPostgres.start();
+    await expectRenamesToBeStopped(
+      { storage: { postgres: { url: postgres.url, actors } } },
+      actors === 'rows',
+    );
+  },
+);
+
+test.each(['log', 'rows'])(
+  'the successor of a killed instance can tell the time at once, in the %s',
+  async (actors) => {
+    await using postgres = await RealPostgres.start();
+    const kinds = { workflows: ['order'] };
+    const releases = new Releases({ storage: { postgres: { url: postgres.url, actors } } }).deploy(kinds);
+    const first = await releases.start(kinds);
+    await first.run(`await app.workflows.order.at('before', patient).start();`);
+    await first.end('SIGKILL');
+    const second = await releases.start(kinds);
+    const listed = await second.run(`
+    await app.workflows.order.at('after').start();
+    return (await app.cluster.instances()).length;`);
+    expect(listed).toBe(2);
+  },
+);

@@ -3,21 +3,21 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { Cluster, type PostgresStorage } from '@quorate/consensus';
-import { statementsFor } from '@quorate/consensus/internal';
+import { Cluster, type PostgresStorage } from '@quorate/cluster';
 import { messageOf, systemClock } from '@quorate/core';
+import { statementsFor } from '@quorate/storage/stores/postgres/schema';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { lastingMemory } from '../../../consensus/src/platform/stores/lasting-value.ts';
-import { Database, type DatabaseParts } from '../../../consensus/src/platform/stores/postgres/database.ts';
-import { loadDriver } from '../../../consensus/src/platform/stores/postgres/pg-driver.ts';
-import { authorityIn } from '../../../consensus/test/platform/stores/etcd/certificates.ts';
+import { lastingMemory } from '../../../storage/src/stores/lasting-value.ts';
+import { Database, type DatabaseParts } from '../../../storage/src/stores/postgres/database.ts';
+import { loadDriver } from '../../../storage/src/stores/postgres/pg-driver.ts';
+import { authorityIn } from '../../../storage/test/stores/etcd/certificates.ts';
 import {
   eventually,
   password,
   patient,
   RealPostgres,
   urlOf,
-} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+} from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { Writers } from '../etcd/instances.ts';
 import { startInstance } from './instances.ts';
 

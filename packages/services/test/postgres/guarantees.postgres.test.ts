@@ -1,16 +1,16 @@
 /** Each row of the table of fail-overs in docs/reference/stores.md, on real servers. */
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, Jobs, Kv } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { addressOf } from '../../../consensus/test/platform/stores/postgres/address.ts';
+import { addressOf } from '../../../storage/test/stores/postgres/address.ts';
 import {
   eventually,
   patient,
   RealPostgres,
   urlOf,
-} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+} from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { Writers } from '../etcd/instances.ts';
 import { expectStopped, newToken, startInstance, stateMachine } from './instances.ts';
 

@@ -1,8 +1,8 @@
 /** Instances of an app on a real PostgreSQL, in this process. */
-import { Cluster, type ClusterOptions, type PostgresStorage } from '@quorate/consensus';
+import { Cluster, type ClusterOptions, type PostgresStorage } from '@quorate/cluster';
 import { Locks } from '@quorate/services';
 import { expect, onTestFinished } from 'vitest';
-import { eventually, patient } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { eventually, patient } from '../../../storage/test/stores/postgres/real-postgres.ts';
 
 export const stateMachine = new URL('./mortal-ledger.mjs', import.meta.url);
 

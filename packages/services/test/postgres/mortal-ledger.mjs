@@ -1,6 +1,6 @@
 /** The ledger, with a query `exit` that ends the node's thread once it has been answered. */
 import { defineStateMachine } from '@quorate/consensus';
-import ledger from '../../../consensus/test/cluster/machines/ledger.mjs';
+import ledger from '../../../cluster/test/machines/ledger.mjs';
 
 export default defineStateMachine({ version: 1 }, (...given) => {
   const machine = ledger.create(...given);

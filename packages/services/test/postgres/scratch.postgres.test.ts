@@ -1,12 +1,12 @@
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
-import { Database } from '@quorate/consensus/sql';
+import { Database } from '@quorate/sql';
 import { expect, onTestFinished, test } from 'vitest';
 import {
   eventually,
   patient,
   RealPostgres,
   urlOf,
-} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+} from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { startInstance } from './instances.ts';
 
 /** Linux shows where each descriptor of this process was opened, also if the file has no name. */

@@ -1,8 +1,8 @@
 /** `format-1.sql` is a dump of the first schema, with a record before a break and one after it. Never rewrite it. */
 import { readFileSync } from 'node:fs';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { expect, test } from 'vitest';
-import { patient, RealPostgres } from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { patient, RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { expectWholeAfterWrite, stateMachines } from '../actors/stored-archive.ts';
 import { startInstance } from './instances.ts';
 
@@ -16,7 +16,7 @@ test('the tables and functions of format 1 open, and replay to the hash of their
   ]);
 });
 
-test.for(['0.4.0', '0.7.0'])(
+test.for(['0.4.0', '0.7.0', '0.8.0'])(
   'the actors of %s have their collections, timers and stuck messages',
   async (release) => {
     await using server = await RealPostgres.start();

@@ -1,5 +1,5 @@
 /** A process of an app that answers calls over IPC. */
-import type { ClusterOptions } from '@quorate/consensus';
+import type { ClusterOptions } from '@quorate/cluster';
 import type { Child, Children } from './child.ts';
 
 export interface Message {

@@ -1,5 +1,5 @@
 /** A process that shares a directory and never imports the services, so its guests have to supply all their modules. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 
 process.on('disconnect', () => process.exit(1));
 const storage = { directory: process.argv[2], shared: true };

@@ -1,5 +1,5 @@
 /** An operator's script that never imports the services: `DIRECTORY backup FOLDER`, or `DIRECTORY reconfigure NODE...`. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 
 const [, , directory, command, ...args] = process.argv;
 const patient = { timeoutMs: 120_000 };

@@ -1,11 +1,11 @@
 // @module-tag slow
 /** Three processes run one member each and count under one fenced lock, while they are killed and paused. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { clientSecretOf, newSecret } from '@quorate/core/internal';
 import { Kv, Locks } from '@quorate/services';
 import { test } from 'vitest';
-import { spareAddress } from '../../../consensus/test/cluster/addresses/site.ts';
+import { spareAddress } from '../../../cluster/test/addresses/site.ts';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { patient } from './child.ts';
 import { Counting, type Worker } from './counting.ts';

@@ -1,5 +1,6 @@
 /** A process that increments one key under a lock. Only the lock and its fence keep it from overwriting the others. */
-import { Cluster, hasCode } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
+import { hasCode } from '@quorate/consensus';
 import { Kv, Locks } from '@quorate/services';
 
 const options = JSON.parse(process.argv[2]);

@@ -2,7 +2,7 @@
 /** Four processes count under one fenced lock while each of them is killed, paused and reloaded. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { patient } from './child.ts';

@@ -1,5 +1,5 @@
 /** Processes that count under one fenced lock, and the check that no increment is lost or duplicated. */
-import type { Cluster, ClusterOptions } from '@quorate/consensus';
+import type { Cluster, ClusterOptions } from '@quorate/cluster';
 import { Kv } from '@quorate/services';
 import type { TestContext } from 'vitest';
 import { type Child, Children, patient } from './child.ts';

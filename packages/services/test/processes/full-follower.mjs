@@ -1,6 +1,6 @@
 /** Fills the heap of one follower, and reports what becomes of the commands of an app's state machine. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 
 const patient = { timeoutMs: 120_000 };
 const stateMachine = new URL('./hoarder.mjs', import.meta.url);

@@ -3,7 +3,7 @@
  * Arguments: `fill` or `free`, the kind of data, and the options of the cluster as JSON.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Files, Jobs, Kv, Locks } from '@quorate/services';
 
 const [step, kind, options] = process.argv.slice(2);

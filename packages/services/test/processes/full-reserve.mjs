@@ -1,6 +1,6 @@
 /** Fills the heap of a node with data that no write to the log announces, frees it, and reports what it saw. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { AvailableKv, Jobs } from '@quorate/services';
 
 const [kind, directory] = process.argv.slice(2);

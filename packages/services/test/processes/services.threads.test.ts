@@ -6,7 +6,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { promisify } from 'node:util';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { AvailableKv, Files, Jobs, Kv, Locks, Names } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Child, Children, patient } from './child.ts';

@@ -21,6 +21,25 @@ test('a time that is skipped in spring has its tick when the clocks change', () 
   expect(ticksOf('0 * * * *', '2027-03-27T23:30Z', 3)).toEqual(['03-28T00:00', '03-28T01:00', '03-28T02:00']);
 });
 
+test.each([
+  ['0 2,14 * * *', ['03-28T01:00', '03-28T12:00']],
+  ['30 2,14 * * *', ['03-28T01:00', '03-28T12:30']],
+  ['0,30 2,3 * * *', ['03-28T01:00', '03-28T01:30']],
+  ['0 2-22/4 * * *', ['03-28T01:00', '03-28T04:00']],
+  ['30 1,3 * * *', ['03-28T00:30', '03-28T01:30']],
+  ['0 2,14 29 * *', ['03-29T00:00', '03-29T12:00']],
+])('%s has one tick for the times that spring skips, and no other', (cron, ticks) => {
+  expect(ticksOf(cron, '2027-03-27T23:00Z', 2)).toEqual(ticks);
+});
+
+test.each([
+  ['America/New_York', '30 2,14 14 3 *', '2027-03-14T07:00Z'],
+  ['America/Santiago', '0 0,12 5 9 *', '2027-09-05T04:00Z'],
+  ['Australia/Lord_Howe', '15 2,14 3 10 *', '2027-10-02T15:30Z'],
+])('in %s, %s ticks at the change, also if that is months ahead', (zone, cron, change) => {
+  expect(nextTickOf(cron, zone, Date.parse('2027-01-01T00:00Z'))).toBe(Date.parse(change));
+});
+
 test('a time that occurs twice in autumn has one tick, and an hourly schedule has one every hour', () => {
   expect(ticksOf('30 2 * * *', '2027-10-30T00:00Z', 3)).toEqual([
     '10-30T00:30',

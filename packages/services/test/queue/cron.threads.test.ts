@@ -1,5 +1,5 @@
 /** Ambiguous schedules in a cluster that keeps nothing between its starts. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Jobs } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
 

@@ -1,6 +1,6 @@
 /** A whole app under a steady load, with one job that kills it. Once that has failed, it prints the outcomes of all jobs. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineTask, Jobs } from '@quorate/services';
 
 const patient = { timeoutMs: 120_000 };

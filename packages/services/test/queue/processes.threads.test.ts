@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Files, Jobs, Kv } from '@quorate/services';
 import { expect, onTestFinished, test } from 'vitest';
 import { all } from '../../../core/test/sequences.ts';
@@ -85,7 +85,7 @@ test('a Jobs with `work` takes only those queues, reads files, and hands back it
   const worker = await Jobs.open(cluster, { ...patient, work: ['mail'], concurrency: 1, ttlMs: 600_000 });
   expect(await producer.wait(reading, patient)).toEqual([5, 'hello']);
   await expect.poll(async () => (await producer.get(long, patient))?.progress, polling).toBe('begun');
-  await worker.close();
+  await worker.close({ drainMs: 0 });
   await expect
     .poll(() => producer.get(long, patient), polling)
     .toMatchObject({ state: 'waiting', attempts: 0 });

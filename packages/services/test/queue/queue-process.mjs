@@ -1,5 +1,5 @@
 /** A process on a shared directory that works on the queue `orders`, and places some in transactions. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Jobs, Kv } from '@quorate/services';
 
 process.on('disconnect', () => process.exit(1));

@@ -1,17 +1,17 @@
 // @module-tag slow
 /** The replicated state of job queues: its limits, and that a snapshot holds all of it. */
 import { createHash } from 'node:crypto';
-import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { News, Report, Taken } from '../../src/format/job-messages.ts';
 import { failureOf } from '../../src/format/job-messages.ts';
-import { type Command, commandKind } from '../../src/format/message.ts';
-import { awaitedMark, type JobOrder, type QueueTerms } from '../../src/format/queue-messages.ts';
+import { commandKind } from '../../src/format/message.ts';
+import { awaitedMark, type QueueTerms } from '../../src/format/queue-messages.ts';
 import { defaultHistoryLimits } from '../../src/state/history.ts';
 import { MachineContext } from '../../src/state/machine-context.ts';
 import { pack, unpack } from '../../src/state/queue/packed-job.ts';
 import { QueueTable, queueLimits } from '../../src/state/queue/queue-table.ts';
 import { ServicesState } from '../../src/state/services-state.ts';
+import { runRandomQueueCommands } from './random-queue-commands.ts';
 
 const terms: QueueTerms = ['mail', 'task.js', 0, 0, 0, 0, 0, 60_000];
 
@@ -96,6 +96,9 @@ test.each([
   [3, 'Abcde', 'cde'],
   [4, 'Abcde', 'Ade'],
   [4, 'ABCde', 'BCe'],
+  [9, 'aBCD', 'BCD'],
+  [10, 'aBCD', 'aCD'],
+  [10, 'Abcde', 'Ade'],
 ])('version %i evicts from %s all but %s', (version, ids, kept) => {
   const { table } = tableWith({ finishedBytesMax: 900, resultBytesMin: 300 }, version);
   for (const id of ids) {
@@ -248,92 +251,11 @@ test.each([
   expect([3_600_000, 3_659_000, 3_660_000].map(existsAt)).toEqual([isKept, isKept, false]);
 });
 
-/** @returns all results and answers */
-async function runRandomQueueCommands(seed: number, restores: boolean, version = 4): Promise<string> {
-  const random = seededRandom(seed);
-  const below = (count: number): number => Math.floor(random.next() * count);
-  const oneOf = <Item>(...items: Item[]): Item => items[below(items.length)] as Item;
-  const id = (): string => `job ${below(25)}`;
-  const queue = (): string => oneOf('default', 'mail', 'video');
-  const someTerms = (): QueueTerms => [
-    queue(),
-    'task.js',
-    below(3),
-    below(3),
-    below(2) * 50,
-    80,
-    0,
-    oneOf(0, 400, 9_000),
-  ];
-  const order = (): JobOrder => [id(), 'hash', Uint8Array.of(below(9)), oneOf(0, 0, 300), 0, someTerms()];
-  const news = (): News =>
-    oneOf<News>(['complete', below(9), []], ['fail', failureOf('no')], ['progress', below(9)], ['release']);
-  const held: Report[] = [];
-  const reports = (): Report[] =>
-    held.splice(below(3), 3).map(([job, index, attempt]) => [job, index, attempt, news()]);
-  let state = new ServicesState(defaultHistoryLimits, version);
-  let lease = 0;
-  const told: unknown[] = [];
-  for (let step = 0, ms = 1_000; step < 600; step++, ms += below(60)) {
-    const entry = { leaseTimeMs: ms, notify: () => undefined };
-    state.advanceWallTime({ ms, isAgreed: below(9) > 0 }, entry, below(2) === 0);
-    if (state.wakeAtMs() <= ms) state.wake(entry);
-    if (step % 30 === 0) lease = state.apply([commandKind.grant, 1_000], entry) as number;
-    const work = (): Command => {
-      const fields = [lease, reports(), below(4), below(3), oneOf(null, ['mail', 'video'])] as const;
-      if (version >= 8 && below(9) > 0)
-        return [commandKind.workBeside, ...fields, [], below(3), oneOf(null, 'watch', 'trial', 'trial')];
-      return version < 7
-        ? [commandKind.workOn, ...fields]
-        : [commandKind.workApart, ...fields, [], below(4), false];
-    };
-    const command = oneOf<() => Command>(
-      work,
-      work,
-      work,
-      () => [commandKind.enqueue, [order(), order()]],
-      () => [commandKind.changeJob, id(), oneOf('cancel', 'retry', 'remove')],
-      () => [
-        commandKind.configureQueue,
-        queue(),
-        { concurrency: below(3), rateLimit: [below(3), 500], paused: below(5) === 0 },
-      ],
-      () => [
-        commandKind.openJob,
-        { key: `id "${id()}"`, module: 'task.js', retries: 0, lease: 0, hash: 'hash' },
-        [1],
-      ],
-      () => [
-        commandKind.schedule,
-        { name: queue(), hash: 'hash', timing: 700, terms: someTerms(), input: 1, delayMs: 0, runAtMs: 0 },
-      ],
-    )();
-    const result = state.apply(command, entry);
-    for (const [job, index, attempt] of (result as Partial<Taken>)?.assignments ?? [])
-      held.push([job, index, attempt, ['release']]);
-    told.push(result, state.wallWakeAtMs());
-    if (step % 7 !== 0) continue;
-    told.push(
-      state.query(['queues']),
-      state.query(['jobs', null, null, 0, 99]),
-      state.query(['schedules', null]),
-    );
-    if (!restores) continue;
-    const snapshot = state.snapshot();
-    // Nothing of this may get into the snapshot, which is read afterwards.
-    for (let number = 0; number < 25; number++)
-      state.apply([commandKind.changeJob, `job ${number}`, 'cancel'], entry);
-    state = new ServicesState(defaultHistoryLimits, version);
-    await state.restore(snapshot);
-  }
-  // Only queries have these fields, and no log depends on them.
-  return JSON.stringify(told, (key, value) => (key === 'dueAtMs' || key === 'losses' ? undefined : value));
-}
-
 test.each([
   [1, 4],
   [3, 7],
   [4, 8],
+  [1, 10],
 ])(
   'a replica that restores snapshots continues like one that never does, seed %i, version %i',
   async (seed, version) => {
@@ -364,6 +286,22 @@ test('version 7 has the results that it has in 0.6.0', async () => {
   expect(told).toContain('"suspect":');
   expect(createHash('sha256').update(told).digest('hex')).toBe(
     'bfe8845f32cbed37bbe703b94fe60f3b79ea700b884cdc70a751122272ca87d4',
+  );
+});
+
+test('version 9 has the results that it has in 0.8.0', async () => {
+  const told = await runRandomQueueCommands(1, false, 9);
+  expect(createHash('sha256').update(told).digest('hex')).toBe(
+    '64a0e1e26e1b33a677ad1be30255b5356e29584d7eb97bceedcfa5f68ab7424b',
+  );
+});
+
+test('version 10 has the results that it had when logs were written', async () => {
+  const told = await runRandomQueueCommands(1, false, 10);
+  for (const part of ['"lacksResult":true', 'was cancelled. Call', 'has another runAt'])
+    expect(told).toContain(part);
+  expect(createHash('sha256').update(told).digest('hex')).toBe(
+    'eaee2b27dff0b9131946b4a80c4de07e9941ca3f15aee80f6cbb24bf66e58d69',
   );
 });
 

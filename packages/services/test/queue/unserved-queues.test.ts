@@ -1,6 +1,6 @@
 // @module-tag slow
 /** The warning and the metric for a queue without a worker. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { expect, test } from 'vitest';
 import { Jobs } from '../../src/index.ts';
 import { inWorld, taskUrl, withTask } from '../jobs/jobs-in-a-world.ts';

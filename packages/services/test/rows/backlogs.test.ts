@@ -1,5 +1,5 @@
 /** When the limits count the waiting messages again. Each count reads all lanes of a definition. */
-import type { RowHost } from '@quorate/consensus/internal';
+import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
 import { expect, test } from 'vitest';
 import { Backlogs } from '../../src/actors/rows/backlogs.ts';
 

@@ -1,5 +1,5 @@
 /** Instances that run the clerk under some names. */
-import type { PostgresOptions } from '@quorate/consensus';
+import type { PostgresOptions } from '@quorate/cluster';
 import { DurableActors, Jobs } from '@quorate/services';
 import clerk from './modules/clerk.mjs';
 import { patient, type Site } from './site.ts';

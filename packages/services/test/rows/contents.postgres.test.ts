@@ -1,7 +1,7 @@
 /** What the guide and the reference promise of messages, jobs and collections, on the log and on rows, through a pooler. */
 import * as otel from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
-import type { PostgresOptions } from '@quorate/consensus';
+import type { PostgresOptions } from '@quorate/cluster';
 import { seededRandom } from '@quorate/core';
 import { DurableActors, enableTracing, Jobs } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';

@@ -1,5 +1,5 @@
 /** Instances whose actors also send messages and enqueue jobs. */
-import type { ClusterOptions, PostgresOptions } from '@quorate/consensus';
+import type { ClusterOptions, PostgresOptions } from '@quorate/cluster';
 import { DurableActors, Jobs } from '@quorate/services';
 import customer from './modules/customer.mjs';
 import { patient, type Site } from './site.ts';

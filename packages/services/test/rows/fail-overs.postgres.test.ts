@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster, type PostgresOptions } from '@quorate/consensus';
+import { Cluster, type PostgresOptions } from '@quorate/cluster';
 import { describe, expect, test, vi } from 'vitest';
 import { newToken, stateMachine } from '../postgres/instances.ts';
 import { startCustomers } from './customers.ts';

@@ -20,7 +20,7 @@ const order = defineWorkflow({
 
 async function openAt(postgres: ReturnType<typeof onRows>) {
   const { cluster } = await site.start(postgres, undefined, { stateMachines: { order: workflowActorUrl } });
-  return await Workflows.open(cluster, 'order', order, { ...patient, eager: true, ttlMs: 600_000 });
+  return await Workflows.open(cluster, 'order', order, { ...patient, ttlMs: 600_000 });
 }
 
 test('a direct turn needs no load from its start to its end', async () => {
@@ -59,11 +59,11 @@ test('no answer comes from a run that another instance has changed or removed si
 
   // On the remembered run, these two calls would change nothing.
   const removed = await remembered('removed');
-  await removed.foreign.remove();
+  await removed.foreign.remove({ force: true });
   await removed.own.start(1);
   expect(await other.get('removed', patient)).toBeDefined();
   const replaced = await remembered('replaced');
-  await replaced.foreign.remove();
+  await replaced.foreign.remove({ force: true });
   await replaced.foreign.start(2);
   await replaced.own.start(2);
 

@@ -18,14 +18,14 @@ test('an app without rows loads none of their code', () => {
   const marks = ['actor_states', 'connectionsDefault', 'RoundQueue', 'namesOfLog'];
   const marksIn = (code: string) => marks.filter((mark) => code.includes(mark));
   expect(
-    marksIn(codeOf('consensus/dist/index', 'services/dist/index', 'consensus/dist/store/node/engine-actor')),
+    marksIn(codeOf('cluster/dist/index', 'services/dist/index', 'cluster/dist/store/node/engine-actor')),
   ).toEqual([]);
   expect(
     marksIn(
       codeOf(
-        'consensus/dist/store/rows/node-rows',
+        'cluster/dist/store/rows/node-rows',
         'services/dist/actors/rows/home',
-        'consensus/dist/cluster/hosts/store/row-catalog',
+        'cluster/dist/hosts/store/row-catalog',
       ),
     ),
   ).toEqual(marks);

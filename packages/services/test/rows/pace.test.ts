@@ -2,15 +2,16 @@
  * What the rounds and polls ask of the tables for a backlog. The handlers spend virtual time, so the counts are the same on
  * every machine. `backlogs.postgres.test.ts` runs the routines.
  */
+
 import {
-  type ActorRow,
   type ActorRows,
   type RowHost,
   type RowSupport,
   rowClaimMs,
   rowClaimsPerPoll,
   rowSupportKey,
-} from '@quorate/consensus/internal';
+} from '@quorate/cluster/store/format/actor-rows';
+import type { ActorRow } from '@quorate/cluster/store/format/row-views';
 import { expect, test } from 'vitest';
 import { ManualClock } from '../../../bench/test/manual-clock.ts';
 import { actorCommandKind } from '../../src/actors/message.ts';

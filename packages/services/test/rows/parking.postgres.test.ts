@@ -1,8 +1,8 @@
 /** Receivers with many senders. Most tests call the routines directly, with times of their own. */
 import { readFileSync } from 'node:fs';
-import { schemaScriptFor } from '@quorate/consensus/internal';
+import { schemaScriptFor } from '@quorate/cluster/store/format/schema-script';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { parkedDueMin } from '../../../consensus/src/store/rows/sql/parking.ts';
+import { parkedDueMin } from '../../../cluster/src/store/rows/sql/parking.ts';
 import { startClerks } from './clerks.ts';
 import { onRows, patient, type RealPostgres, Site, times, until } from './site.ts';
 

@@ -1,5 +1,10 @@
 /** What a round commits, for loads whose timing a real server produces only by chance. */
-import { type RowBatch, type RowHost, type RowSupport, rowSupportKey } from '@quorate/consensus/internal';
+import {
+  type RowBatch,
+  type RowHost,
+  type RowSupport,
+  rowSupportKey,
+} from '@quorate/cluster/store/format/actor-rows';
 import { systemClock } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { messageKind } from '../../src/actors/message.ts';

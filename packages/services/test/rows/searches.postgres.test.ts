@@ -1,7 +1,7 @@
 /** The cursors and marks of the searches only save work: nothing is lost or reordered, with or without routines that know them. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { schemaScriptFor } from '@quorate/consensus/internal';
+import { schemaScriptFor } from '@quorate/cluster/store/format/schema-script';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { skipJobs, startClerks } from './clerks.ts';
 import { eventually, installForRole, onRows, patient, type RealPostgres, Site, until } from './site.ts';

@@ -1,14 +1,10 @@
 /** Servers, addresses and instances that end together. Tests that each have their own can wait side by side. */
-import { Cluster, type ClusterOptions, type PostgresOptions } from '@quorate/consensus';
-import { schemaScriptFor } from '@quorate/consensus/internal';
+import { Cluster, type ClusterOptions, type PostgresOptions } from '@quorate/cluster';
+import { schemaScriptFor } from '@quorate/cluster/store/format/schema-script';
 import { type DurableActorDefinition, DurableActors } from '@quorate/services';
 import pg from 'pg';
-import { type Address, openAddress } from '../../../consensus/test/platform/stores/postgres/address.ts';
-import {
-  patient,
-  RealPostgres,
-  urlOf,
-} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { type Address, openAddress } from '../../../storage/test/stores/postgres/address.ts';
+import { patient, RealPostgres, urlOf } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import type account from './modules/account.mjs';
 
 export {
@@ -16,7 +12,7 @@ export {
   patient,
   RealPostgres,
   urlOf,
-} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+} from '../../../storage/test/stores/postgres/real-postgres.ts';
 
 export const brief = { timeoutMs: 1_500 };
 export const accountModule = new URL('./modules/account.mjs', import.meta.url);

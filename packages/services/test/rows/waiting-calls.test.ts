@@ -1,4 +1,4 @@
-import type { RowHost } from '@quorate/consensus/internal';
+import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
 import { expect, test } from 'vitest';
 import { ManualClock } from '../../../bench/test/manual-clock.ts';
 import { actorCommandKind } from '../../src/actors/message.ts';

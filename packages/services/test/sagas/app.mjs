@@ -1,7 +1,7 @@
 /** One process of the shop. It takes the options of its cluster and a folder with the modules of the saga example. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, Jobs, Kv } from '@quorate/services';
 
 process.on('disconnect', () => process.exit(1));

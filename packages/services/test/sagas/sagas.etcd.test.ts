@@ -1,7 +1,7 @@
 /** The saga example with two instances on a real etcd. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { test } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { runSagas } from './run-sagas.ts';
 
 test('on etcd, 60 sagas end correctly across kills and an edit, and so do those in a backup', async () => {

@@ -1,7 +1,7 @@
 /** The saga example in real processes, which run a copy of its modules that a test can edit. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { ClusterOptions } from '@quorate/consensus';
+import type { ClusterOptions } from '@quorate/cluster';
 import { expect, onTestFinished } from 'vitest';
 import { AppProcess, type Message } from '../processes/app-process.ts';
 import { Children } from '../processes/child.ts';

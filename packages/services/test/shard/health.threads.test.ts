@@ -1,28 +1,26 @@
 // @module-tag slow
 /** Shards that lack replicas, as the owner of a shared directory and a guest that only watches report them. */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { Kv } from '@quorate/services';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect } from 'vitest';
+import { test } from '../../../cluster/test/platforms/both-platforms.ts';
+import { untilPasses } from '../../../cluster/test/platforms/waiting.ts';
+import { connectCluster, startCluster, temporaryDirectory } from '../../../cluster/test/running-cluster.ts';
 
 const patient = { timeoutMs: 60_000 };
 
 test('a shard with fewer members than its replicas is a problem until it is rebalanced', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'quorate-shards-'));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  await using owner = await Cluster.start({
+  const directory = temporaryDirectory();
+  await using owner = await startCluster({
     nodes: 3,
     segmentBytes: 2 ** 20,
     storage: { directory, shared: true },
   });
-  await using guest = await Cluster.connect({ directory, ...patient });
+  await using guest = await connectCluster({ directory, ...patient });
   observerOf(guest).retireController();
   const allReport = async (health: object): Promise<void> => {
     for (const cluster of [owner, guest])
-      await expect.poll(() => cluster.health(patient), { timeout: patient.timeoutMs }).toEqual(health);
+      await untilPasses(async () => expect(await cluster.health(patient)).toEqual(health), patient.timeoutMs);
   };
   await using kv = await Kv.open(owner, { shards: 2, lostAfterMs: 3_600_000, ...patient });
   const shard = await owner.openGroup('quorate-services-1', { stateMachine: 'quorate-services', ...patient });

@@ -2,14 +2,14 @@
 import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 
 const folder = process.argv[2];
 mkdirSync(folder);
 // Node reads the imports of a module at the same time.
 const parts = Array.from({ length: 6 }, (_, index) => `./part-${index}.mjs`);
 for (const part of parts) writeFileSync(join(folder, part), '');
-const ledger = new URL('../../../consensus/test/cluster/machines/ledger.mjs', import.meta.url);
+const ledger = new URL('../../../cluster/test/machines/ledger.mjs', import.meta.url);
 const path = join(folder, 'machine.mjs');
 writeFileSync(
   path,

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Jobs } from '@quorate/services';
 import { afterAll, expect, test } from 'vitest';
 
@@ -39,7 +39,7 @@ test('a node that could not read a module fails its actor, is reported with the 
   const deaths: unknown[] = [];
   cluster.on('warning', () => undefined);
   cluster.on('node-down', (death) => deaths.push(death));
-  const stateMachine = unreadableOnce('ledger', '../../../consensus/test/cluster/machines/ledger.mjs');
+  const stateMachine = unreadableOnce('ledger', '../../../cluster/test/machines/ledger.mjs');
   const group = await cluster.openGroup('ledger', { ...patient, stateMachine });
   await group.propose('one', patient);
   expect(deaths).toEqual([{ node: 'a', reason: 'error', error: expect.stringContaining('EMFILE') }]);

@@ -1,8 +1,8 @@
 /** An app that uses up its file descriptors, begins all kinds of work, and frees them when the health names the cause. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster } from '@quorate/cluster';
 import { Jobs, Kv } from '@quorate/services';
+import { Database } from '@quorate/sql';
 import { useUpDescriptors } from './descriptors.mjs';
 
 const patient = { timeoutMs: 60_000 };
@@ -25,7 +25,7 @@ const work = Promise.all([
   db.run(`${numbers} insert into totals select sum(i) from n`, [], patient),
   cluster.openGroup('ledger', {
     ...patient,
-    stateMachine: new URL('../../../consensus/test/cluster/machines/ledger.mjs', import.meta.url),
+    stateMachine: new URL('../../../cluster/test/machines/ledger.mjs', import.meta.url),
   }),
   sleep(300).then(fillSegments),
 ]);

@@ -2,9 +2,9 @@
 /** No statement stops a cluster with the default options. QUORATE_SQL_MB=2000 runs this on a table of 2 GB. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster } from '@quorate/cluster';
 import { type Lock, Locks } from '@quorate/services';
+import { Database } from '@quorate/sql';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 
 const rows = 250 * Number(process.env['QUORATE_SQL_MB'] ?? 150);

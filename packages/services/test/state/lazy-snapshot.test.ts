@@ -1,7 +1,7 @@
 /** A backup holds commands while a snapshot begins, so that has to be quick, and the rows have to be read later. */
 import { expect, test } from 'vitest';
-import { builtInKey } from '../../../consensus/src/replication/state/built-in.ts';
-import { takeSnapshotOf } from '../../../consensus/src/replication/state/state-bytes.ts';
+import { builtInKey } from '../../../consensus/src/state/machine-extensions.ts';
+import { takeSnapshotOf } from '../../../consensus/src/state/state-bytes.ts';
 import { SavedMap } from '../../src/collections/saved-map.ts';
 import { type Command, commandKind } from '../../src/format/message.ts';
 import type { QueueTerms } from '../../src/format/queue-messages.ts';

@@ -1,10 +1,13 @@
 // @module-tag slow
 /** No command that a proposer accepts, and no query, damages the state of the services or of durable actors. */
+
 import { inspect } from 'node:util';
 import type { StateMachineDefinition } from '@quorate/consensus';
-import { builtInKey, checkCommandKey, type Prepared, wallTimeKey } from '@quorate/consensus/internal';
+import type { Prepared } from '@quorate/consensus/state/effects';
+import { builtInKey, checkCommandKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { expect, test } from 'vitest';
 import { fuzzRandom, misshapen, mutations, oddTypedValues } from '../../../core/test/wire/fuzzing.ts';
+import { packHead } from '../../src/actors/indexes/index-head.ts';
 import { type ActorQuery, actorCommandKind as actorKind } from '../../src/actors/message.ts';
 import type { ActorMachine } from '../../src/actors/replicated/machine.ts';
 import { writeCommand } from '../../src/format/command-batch.ts';
@@ -297,6 +300,20 @@ test('the services survive a malformed form of each command and query', async ()
 const call = (method: string, ...args: unknown[]) => [actorKind.call, 'a', method, args];
 const row = ['x', 'left', 'a', 0, 'freeze', Uint8Array.of(0x91, 0xc2), null, null, 0];
 
+const indexHead = packHead({
+  name: 'one',
+  status: 1,
+  since: 0,
+  scanned: 0,
+  secret: 's',
+  round: 0,
+  from: '',
+  usedDefaults: [],
+  unusedHours: 0,
+  countedAtMs: 0,
+});
+const everything = ['', '\xff'];
+
 const actorCommands = [
   [actorKind.identify, 'left', 'origin'],
   call('credit', 1),
@@ -315,6 +332,11 @@ const actorCommands = [
   [actorKind.dropRelayed, 1, 'by'],
   [actorKind.settleJob, 1, [1, 'done'], 'by', { count: 1, bytes: 1 }],
   [actorKind.forgetJob, 1],
+  [
+    actorKind.changeIndexes,
+    { heads: [['identity', null, indexHead]], actors: [['a', 1, [Uint8Array.of(1, 2, 0, 1, 2, 0)]]] },
+  ],
+  [actorKind.repair, 'new', 0, Uint8Array.of(0x80), 0, 7],
   call('credit', 1),
 ];
 
@@ -331,6 +353,19 @@ const actorQueries: Record<ActorQuery[0], unknown[]> = {
   targets: [0],
   outgoing: ['right', 0],
   entries: ['a', 'posts', '', '\xff', false, 10],
+  indexes: [],
+  index: [
+    {
+      identity: 'identity',
+      prefix: '',
+      whole: everything,
+      rest: everything,
+      isReverse: false,
+      limit: 5,
+      countMax: 5,
+    },
+  ],
+  unindexed: [{ from: '', below: 1, recordsIn: ['identity'] }],
   inspect: ['a'],
   counts: [],
   messages: [0, { id: 'a', isStuck: false }],

@@ -23,6 +23,6 @@ export const booking = defineWorkflow({
     const booked = await steps.book(trip);
     await sleep(1);
     await Promise.race([call('helper', 'nobody')['cancel']?.(), sleep(2 ** 47)]);
-    return [booked, await waitFor('early'), await child('helper', undefined)];
+    return [booked, await waitFor('early'), await child('helper', undefined, { version: 1 })];
   },
 });

@@ -14,6 +14,9 @@ export const writer = { isWriting: false };
 
 const hourMs = 3_600_000;
 
+/** A stack would put the writer's path into the data. */
+const withoutStack = (/** @type {Error} */ error) => Object.assign(error, { stack: '' });
+
 /** @type {Record<string, (flow: any, run: string, part: string) => Promise<unknown>>} */
 const programs = {
   completed: ({ steps }, run) => steps.book(run, 'a'),
@@ -52,16 +55,14 @@ const programs = {
 
   async stuck({ steps }, run) {
     await steps.book(run, 'a');
-    // A stack would put the writer's path into the data.
-    if (writer.isWriting)
-      throw Object.assign(new TypeError('a bug that a later deploy fixes'), { stack: '' });
+    if (writer.isWriting) throw withoutStack(new TypeError('a bug that a later deploy fixes'));
     return steps.book(run, 'b');
   },
 
-  parent: ({ child }, _, part) => child(part, [part, 'stepping', 'child']),
+  parent: ({ child }, _, part) => child(part, [part, 'stepping', 'child'], { version: 1 }),
 
   /** The writer lacks the groups `later` and `stock`, so the messages of these two stay in the outbox. */
-  startingChild: ({ child }, _, part) => child('later', [part, 'completed', 'late child']),
+  startingChild: ({ child }, _, part) => child('later', [part, 'completed', 'late child'], { version: 1 }),
 
   calling: ({ call }, _, part) => call('stock', part).add(5),
 
@@ -92,6 +93,32 @@ const programs = {
       ...[2, 1, 0].map((count) => branch(`${count}`, () => ticks(count))),
     ]);
   },
+
+  /** From here on, the programs need 0.8.0. This one has an undone scope and a final one behind it, and waits in a third. */
+  async scoped({ scope, steps, waitForRound }, run) {
+    const declining = () => steps.book(run, 'a').then(() => steps.decline());
+    const { name, status } = await scope(declining).catch((/** @type {unknown} */ error) => error);
+    await scope(() => steps.book(run, 'final'), { final: true });
+    /** @type {unknown[]} */
+    const rounds = [];
+    await scope(async () => {
+      await steps.book(run, 'b');
+      for (const round of [0, 1]) rounds.push(await waitForRound('message', round));
+      await steps.refuse();
+    }).catch(() => undefined);
+    return [name, status, ...rounds];
+  },
+
+  undoingScope: ({ scope, steps }, run) =>
+    scope(async () => {
+      for (const item of ['a', 'undo held']) await steps.book(run, item);
+      await steps.refuse();
+    }).catch(() => steps.book(run, 'c')),
+
+  timingOut: ({ scope, steps, waitFor }, run) =>
+    scope(() => steps.book(run, 'a').then(() => waitFor('never')), { timeoutMs: hourMs }).catch(
+      (/** @type {{ code: string }} */ { code }) => code,
+    ),
 };
 
 export const programNames = Object.keys(programs);
@@ -124,12 +151,14 @@ export function defineTrip(attempts) {
       dial: {
         async run(context, run) {
           const answer = await perform(context, run, 'dial');
-          if (writer.isWriting) throw new Error('busy');
+          if (writer.isWriting) throw withoutStack(new Error('busy'));
           return answer;
         },
         backoff: { delayMs: hourMs, delayMsMax: hourMs },
       },
-      refuse: () => Promise.reject(new NonRetryableError('refused')),
+      refuse: () => Promise.reject(withoutStack(new NonRetryableError('refused'))),
+      decline: () =>
+        Promise.reject(withoutStack(Object.assign(new NonRetryableError('declined'), { status: 402 }))),
     },
     async run(
       flow,

@@ -1,19 +1,19 @@
 /**
- * Builds of 0.6.0 and 0.7.0 have each written the folder `jobs-RELEASE` with this, and with a URL the tables of
+ * From 0.6.0 on, each release writes the folder `jobs-RELEASE` with this, and with a URL the tables of
  * `../rows/jobs-RELEASE.sql`. That is the output of `pg_dump --inserts --no-owner`, without comments and commands of psql.
  * The clock is set back, so that the short delays have passed for every reader:
  *
  *     node --require ./yesterday.cjs write-awaited-jobs.mjs RELEASE [URL]
  *
  * There are two parts, which on disk are the snapshot and the log. Each has suspects, and an actor that awaits jobs at
- * every stage.
+ * every stage. From version 9 of the services on, each also has a job that has thrown, and one that has lost too many workers.
  */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { DurableActors, Jobs, servicesGroupName } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import clerk from './clerk.mjs';
 import { writer } from './release-task.mjs';
 
@@ -28,7 +28,7 @@ const patient = { timeoutMs: 600_000 };
 const kind = { grant: 3, workApart: 65, workBeside: 66 };
 const hourMs = 3_600_000;
 // From version 8 on, a ninth loss calls for a trial, which would hold back the suspects of the second part.
-const [version, lossesMax] = release === '0.6.0' ? [7, 11] : [8, 8];
+const [version, lossesMax] = { '0.6.0': [7, 11], '0.7.0': [8, 8] }[release] ?? [9, 8];
 writer.release = release;
 
 async function until(condition) {
@@ -42,12 +42,26 @@ async function write(part) {
   });
   const jobs = await Jobs.open(cluster, { ...patient, threads: false, work: [] });
   const root = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName });
-  await until(async () => (await root.followVersion(version)) === version);
+  await until(async () => (await root.followVersion(version)) >= version);
   /** Takes the jobs of a queue as a worker does that dies at once. */
   const take = async (queues, ttlMs) => {
     const asked = [await root.propose([kind.grant, ttlMs]), [], 9, 9, queues, [], 99];
     return root.propose(version === 7 ? [kind.workApart, ...asked, true] : [kind.workBeside, ...asked, null]);
   };
+
+  if (version >= 9) {
+    const kept = (id) => ({ ...patient, id, queue: id, keepMs: 876_000 * hourMs });
+    const [thrown, deadly] = [`${part}-thrown`, `${part}-deadly`];
+    await jobs.enqueue(task, 'throw', kept(thrown));
+    const working = await Jobs.open(cluster, { ...patient, threads: false, work: [thrown] });
+    await assert.rejects(jobs.wait(thrown, patient), /declined/);
+    await working.close();
+    await jobs.enqueue(task, 'return', kept(deadly));
+    while ((await jobs.get(deadly, patient)).state !== 'failed') {
+      await take([deadly], 500);
+      await sleep(700);
+    }
+  }
 
   // Each queue has two jobs, so that neither is ever alone under its lease.
   await Promise.all(
@@ -88,7 +102,7 @@ const snapshots = () => (url ? [] : readdirSync(join(directory, 'a', 'snapshots'
 await (await write('snapshot')).stop();
 const first = snapshots();
 const cluster = await write('log');
-// On a busy machine, a preload that sets the global symbol `quorate.countsCost` prevents this.
+// On a busy machine, the preload `few-snapshots.cjs` prevents this.
 assert.deepEqual(snapshots(), first, 'slow commands have caused another snapshot');
 // Stopping a cluster on disk would write another snapshot. The lock files that remain are not stored.
 if (url) await cluster.stop();

@@ -5,8 +5,8 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Kv, Locks } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 
 for (const algorithm of ['raft', 'multi-paxos'] as const) {
   const storage = { directory: mkdtempSync(join(tmpdir(), 'quorate-batches-')) };

@@ -1,18 +1,18 @@
 /**
- * Writes the folder `direct-turns` for later versions to open, after a build. Four runs are in the second step of a direct
+ * Writes `direct-turns` or `direct-turns-RELEASE` for later versions to open. Four runs are in the second step of a direct
  * turn. Two have the timer `late`, and two `lost`. The clock is set back, so that both are due for every reader:
  *
- *     node --require ./yesterday.cjs write-direct-turns.mjs
+ *     node --require ./yesterday.cjs write-direct-turns.mjs FOLDER
  */
 import assert from 'node:assert/strict';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { DurableActors, Workflows, workflowActorUrl } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { defineErrand } from './errand.mjs';
 
-const folder = join(import.meta.dirname, 'direct-turns');
+const folder = join(import.meta.dirname, process.argv[2]);
 const patient = { timeoutMs: 60_000 };
 
 // Without renewals, the older lease reaches its second half.

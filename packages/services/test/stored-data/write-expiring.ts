@@ -5,8 +5,8 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Kv } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 
 const tenYears = { ttlMs: 3_653 * 24 * 3_600_000 };
 

@@ -4,8 +4,8 @@
  */
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Jobs } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 
 const directory = join(import.meta.dirname, 'handed-back', 'raft');
 const options = { timeoutMs: 60_000, keepMs: 90 * 365 * 86_400_000 };

@@ -3,8 +3,8 @@
  * snapshots and `late` only in the log. One node keeps it small.
  */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Jobs, Kv } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 
 const task = new URL('../compute/task.mjs', import.meta.url);
 

@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { Jobs } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { writer } from './release-task.mjs';
 
 const storage = { directory: join(import.meta.dirname, 'jobs-0.5.0') };

@@ -4,8 +4,8 @@
  */
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Jobs, Kv } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 
 const task = new URL('../compute/task.mjs', import.meta.url);
 const decadesMs = 90 * 365 * 86_400_000;

@@ -1,6 +1,6 @@
 /**
  * Leaves a run of each program of `trip.mjs` in its state, and prints the attempts that have begun. The clock is set back,
- * so that the short sleeps have passed for every reader. A build of 0.7.0 has run these commands, in the folder `runs-0.7.0`:
+ * so that the short sleeps have passed for every reader. From 0.7.0 on, each release runs these in the folder `runs-RELEASE`:
  *
  *     node --require ../yesterday.cjs ../write-runs.mjs --directory directory --backup backup > directory.json
  *     node --require ../yesterday.cjs ../write-runs.mjs --postgres URL --actors log > log.json
@@ -13,8 +13,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { Cluster } from '@quorate/consensus';
 import { Workflows, workflowActorUrl } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { defineTrip, parts, programNames, writer } from './trip.mjs';
 
 const text = { type: 'string' };
@@ -34,7 +34,10 @@ const statuses = {
   completed: 'completed',
   stuck: 'stuck',
   ...Object.fromEntries(
-    ['stepping', 'undoing', 'cancelling', 'branching', 'twins', 'racing'].map((id) => [id, 'running']),
+    ['stepping', 'undoing', 'cancelling', 'branching', 'twins', 'racing', 'undoingScope'].map((id) => [
+      id,
+      'running',
+    ]),
   ),
 };
 
@@ -44,7 +47,8 @@ async function until(condition) {
 
 async function write(part, options) {
   const cluster = await Cluster.start({ ...place, ...options, stateMachines });
-  const runs = await Workflows.open(cluster, part, defineTrip(attempts), { ...patient, ttlMs: 2_000 });
+  const inJobs = { ...patient, eager: false, ttlMs: 2_000 };
+  const runs = await Workflows.open(cluster, part, defineTrip(attempts), inJobs);
   const begun = (id, what) =>
     until(() => attempts.some((one) => one.run === `${part} ${id}` && one.what === what));
   const reached = (id, status) => until(async () => (await runs.get(id, patient)).status === status);
@@ -52,13 +56,15 @@ async function write(part, options) {
   for (const id of programNames) await runs.at(id, patient).start([part, id]);
   await begun('branching', 'mail second held');
   for (const id of ['branching', 'racing']) await runs.at(id, patient).notify('early');
+  await runs.at('scoped', patient).append('message', 7n);
   await reached('cancelling', 'waiting');
   await runs.at('cancelling', patient).cancel();
 
   await begun('branching', 'mail first held');
   await begun('racing', 'mail 2 held');
   for (const id of ['stepping', 'child']) await begun(id, 'book held');
-  for (const id of ['undoing', 'cancelling']) await begun(id, 'unbook undo held');
+  for (const id of ['undoing', 'cancelling', 'undoingScope']) await begun(id, 'unbook undo held');
+  await until(async () => (await runs.get('scoped', patient)).waitingFor.includes('notice message #1'));
   for (const id of programNames) await reached(id, statuses[id] ?? 'waiting');
   return { cluster, runs };
 }
@@ -71,7 +77,7 @@ const snapshots = () => (postgres ? [] : readdirSync(join(directory, 'a', 'snaps
 const before = snapshots();
 const { cluster } = await write('log');
 if (backup) await cluster.backup(backup, patient);
-// On a busy machine, a preload that sets the global symbol `quorate.countsCost` prevents this.
+// On a busy machine, the preload `few-snapshots.cjs` prevents this.
 assert.deepEqual(snapshots(), before, 'slow commands have caused another snapshot');
 // Stopping a cluster on disk would write another snapshot. The lock files that remain are not stored.
 if (postgres) await cluster.stop();

@@ -1,8 +1,8 @@
 /** Writes the folder `scoped-runs` for later versions to open, after a build. Two runs wait in a scope, and a tick for a worker. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { Workflows, workflowActorUrl } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { subscriptionOf } from './subscription.mjs';
 
 const storage = { directory: join(import.meta.dirname, 'scoped-runs') };

@@ -5,8 +5,8 @@
  * `shards-transactions` was written by the first version with shards.
  */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Kv } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { commandKind } from '../../src/format/message.ts';
 import { Hold, intercepted, keyIn } from '../intercept.ts';
 

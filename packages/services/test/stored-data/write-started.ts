@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { Jobs, Kv, servicesGroupName } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { commandKind } from '../../src/format/message.ts';
 
 const directory = join(import.meta.dirname, 'started', 'raft');

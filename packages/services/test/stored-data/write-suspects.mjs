@@ -7,8 +7,8 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { servicesGroupName } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 
 const kind = { grant: 3, openJob: 18, enqueue: 50, workApart: 65 };
 const directory = join(import.meta.dirname, 'suspects', 'raft');

@@ -5,8 +5,8 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Kv, servicesGroupName } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { commandKind } from '../../src/format/message.ts';
 
 const noReads = { keys: [], ranges: [] };

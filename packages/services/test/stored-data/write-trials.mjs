@@ -5,8 +5,8 @@
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { servicesGroupName } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 
 const kind = { grant: 3, enqueue: 50, workBeside: 66 };
 const directory = join(import.meta.dirname, 'trials', 'raft');

@@ -4,8 +4,8 @@
  */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Kv, servicesGroupName } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { commandKind } from '../../src/format/message.ts';
 
 const directory = join(import.meta.dirname, 'trimmed', 'raft');

@@ -1,8 +1,8 @@
 /** Writes the folder `workflows` for later versions to open, after a build. Two runs wait for their children. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { Workflows, workflowActorUrl } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 import { booking, helper } from './booking.mjs';
 
 const storage = { directory: join(import.meta.dirname, 'workflows') };

@@ -5,8 +5,8 @@
  * `keys-locks-names` was written by the first version of the services.
  */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Kv, Locks, Names } from '@quorate/services';
+import { Cluster } from '../../../../test/fixtures/entries.mjs';
 
 const [name] = process.argv.slice(2);
 if (name === undefined) throw new Error('Usage: npx tsx write.ts NAME');

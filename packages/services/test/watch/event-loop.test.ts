@@ -1,6 +1,6 @@
 // @module-tag slow
 /** One change wakes many watchers, each of which takes simulated time. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { DurableActors, defineDurableActor, Kv, Locks } from '../../src/index.ts';

@@ -1,5 +1,5 @@
 import { afterAll, describe } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
+import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { testWorkflows } from './on-clusters.ts';
 
 const server = await RealEtcd.start();

@@ -1,5 +1,5 @@
 /** What the reference promises of the runs of a workflow, in every way to run. */
-import type { ActorSource } from '@quorate/consensus';
+import type { ActorSource } from '@quorate/cluster';
 import { pause } from '@quorate/core/internal';
 import {
   DurableActors,
@@ -272,11 +272,41 @@ export const contract: Record<string, (shop: Shop) => Promise<void>> = {
     expect((await events).map(({ value }) => value)).toEqual([undefined, ...texts, texts]);
   },
 
+  async 'a message start needs a version if its receiver is a workflow, and only then'(shop) {
+    const orders = await shop.open(
+      defineWorkflow({
+        version: 2,
+        async run({ call, version }, to: string) {
+          await call(to, 'called')['start']?.('tea');
+          return version;
+        },
+      }),
+    );
+    await using stocks = await DurableActors.open(shop.cluster, 'stock', stock, patient);
+    const sender = stocks.at('launcher', patient);
+    const cure = 'start(input, { version: 1 })';
+    for (const options of [[], [{}]])
+      await expect(sender.launch(shop.name, 'stock', ...options)).rejects.toMatchObject({
+        code: 'ERR_COMMAND_FAILED',
+        details: code('ERR_OPTION_INVALID'),
+        message: expect.stringContaining(cure),
+      });
+    expect(await stocks.get('launcher')).toBeUndefined();
+    await sender.launch('stock', 'coffee');
+    await shop.until(() => stocks.get('launched'), { notes: ['coffee'] });
+    await sender.launch(shop.name, 'stock', { version: 1 });
+    await shop.until(() => orders.get('launched'), { status: 'completed' });
+    expect(await orders.at('launched').result()).toBe(1);
+    await orders.at('a').start(shop.name);
+    await shop.until(() => orders.get('a'), { status: 'stuck', problem: expect.stringContaining(cure) });
+    expect(await orders.get('called')).toBeUndefined();
+  },
+
   async 'a schedule starts runs, and a run starts another again after its removal, with new keys'(shop) {
     const report = defineWorkflow({
       steps: { key: ({ key }) => key },
       async run({ id, steps, call }, day: Date): Promise<string> {
-        if (id !== 'copy') await call<WorkflowDefinition<Date>>(shop.name, 'copy').start(day);
+        if (id !== 'copy') await call<WorkflowDefinition<Date>>(shop.name, 'copy').start(day, { version: 1 });
         return steps.key();
       },
     });
@@ -294,13 +324,44 @@ export const contract: Record<string, (shop: Shop) => Promise<void>> = {
     expect((await all(reports.history(id)))[0]?.value).toEqual(new Date(7));
   },
 
+  async 'a run is removed only after its end or with force, and the keys of its rounds go with it'(shop) {
+    const refund = new Hold();
+    const order = defineWorkflow({
+      steps: { charge: { run: () => undefined, undo: () => refund.pass() } },
+      run: ({ steps, waitFor }) => steps.charge().then(() => waitFor('never')),
+    });
+    const orders = await shop.open(order);
+    const run = orders.at('o', patient);
+    const pay = (cents: number) =>
+      orders.at('o', { ...patient, idempotencyKey: 'event' }).append('payment', cents);
+    const unfinished = { code: 'ERR_CONFLICT', message: expect.stringContaining('remove({ force: true })') };
+    await run.start();
+    expect([await pay(5), await pay(5)]).toEqual([0, 0]);
+    await expect(pay(6)).rejects.toMatchObject(code('ERR_CONFLICT'));
+    await shop.until(() => orders.get('o'), { status: 'waiting' });
+    await expect(run.remove()).rejects.toMatchObject(unfinished);
+    await run.cancel();
+    await refund.reached;
+    await expect(run.remove()).rejects.toMatchObject(unfinished);
+    refund.release();
+    await expect(run.result()).rejects.toMatchObject(code('ERR_ABORTED'));
+    expect(await pay(5)).toBe(0);
+    await run.remove();
+    await expect(pay(5)).rejects.toMatchObject(code('ERR_NOT_FOUND'));
+
+    await run.start();
+    expect([await run.append('payment', 5), await pay(6), await pay(6)]).toEqual([0, 1, 1]);
+    await run.remove({ force: true });
+    expect(await orders.get('o')).toBeUndefined();
+  },
+
   async 'a child gives its result, and is cancelled if it loses a race or its parent is removed'(shop) {
     const parcel = defineWorkflow({
       run: async ({ sleep }, ms: number) => sleep(ms).then(() => 'x'.repeat(2_000)),
     });
     const order = defineWorkflow({
       run: ({ child, sleep }, [childMs, patienceMs]: [number, number]) =>
-        Promise.race([child<typeof parcel>('parcel', childMs), sleep(patienceMs)]),
+        Promise.race([child<typeof parcel>('parcel', childMs, { version: 1 }), sleep(patienceMs)]),
     });
     const [orders, parcels] = [await shop.open(order), await shop.open(parcel, { name: 'parcel' })];
     await orders.at('quick').start([10, dayMs]);
@@ -310,7 +371,7 @@ export const contract: Record<string, (shop: Shop) => Promise<void>> = {
     expect(await orders.at('slow').result()).toBeUndefined();
     const statuses = async () => (await all(parcels.list())).map(({ status }) => status).sort();
     await shop.until(statuses, ['cancelled', 'completed', 'waiting']);
-    await orders.at('removed').remove();
+    await orders.at('removed').remove({ force: true });
     await shop.until(statuses, ['cancelled', 'cancelled', 'completed']);
   },
 

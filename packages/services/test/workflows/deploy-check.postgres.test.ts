@@ -1,5 +1,5 @@
 /** The check before a deploy, as the guide shows it for a store: from an instance that has only the workflow. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineWorkflow, Workflows, workflowActorUrl } from '@quorate/services';
 import { afterAll, expect, test } from 'vitest';
 import { patient, RealPostgres } from '../rows/site.ts';

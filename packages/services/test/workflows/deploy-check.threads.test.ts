@@ -1,6 +1,6 @@
 // @module-tag slow
 /** The check before a deploy, as the guide shows it: from a client of a shared directory. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineWorkflow, Workflows, workflowActorUrl } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { Children } from '../processes/child.ts';

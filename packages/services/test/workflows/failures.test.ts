@@ -88,6 +88,21 @@ test.each([false, true])(
     }),
 );
 
+test('a run that is stuck and has undoErrors counts as both', () =>
+  onOneNode(async (shop) => {
+    const { bank, order } = newBank('car', 'hotel');
+    const runs = await shop.open(order);
+    await runs.at('a').start(true);
+    await runs.at('a').notify('fail');
+    await shop.until(() => runs.get('a'), stuckAt('404 for car'));
+    await runs.at('a').retry({ force: true });
+    await shop.until(() => runs.get('a'), { ...stuckAt('404 for hotel'), undoErrors: { length: 1 } });
+    await shop.until(shop.troubles, { stuck: 1, undoFailed: 1 });
+    bank.down.clear();
+    await runs.at('a').retry();
+    await shop.until(shop.troubles, { stuck: 0, undoFailed: 1 });
+  }));
+
 test('a run that was forced earlier keeps retrying an undo', () =>
   onOneNode(async (shop) => {
     const { bank, order } = newBank('car');
@@ -298,6 +313,40 @@ test.each(['retry', 'cancel'] as const)(
       await runs.at('a')[cure]();
       await shop.until(() => runs.get('a'), { status: cure === 'retry' ? 'completed' : 'cancelled' });
       expect([supervisor.deaths, mails]).toEqual([10, cure === 'retry' ? 1 : 0]);
+    }, long),
+);
+
+test.each(['retry', 'cancel'] as const)(
+  'a loop that repeats a deadly step is stuck at the third, until %s',
+  (cure) =>
+    onOneNode(async (shop) => {
+      const supervisor = new Supervisor(shop);
+      const runs = await supervisor.start(
+        defineWorkflow({
+          steps: { render: supervisor.crash },
+          async run({ steps, sleep }) {
+            while (
+              await steps.render().then(
+                () => false,
+                () => true,
+              )
+            )
+              await sleep(1_000);
+          },
+        }),
+      );
+      const expectDeaths = async (count: number) => {
+        while (supervisor.deaths < count && (await runs.get('a'))?.endedAtMs === undefined)
+          await shop.sleep(1_000);
+        await shop.until(() => runs.get('a'), stuckAt('three of its jobs'));
+        await shop.sleep(20_000);
+        expect([supervisor.deaths, await shop.troubles()]).toEqual([count, { stuck: 1, undoFailed: 0 }]);
+      };
+      await expectDeaths(30);
+      await runs.at('a')[cure]();
+      if (cure === 'retry') return await expectDeaths(60);
+      await shop.until(() => runs.get('a'), { status: 'cancelled' });
+      expect(supervisor.deaths).toBe(30);
     }, long),
 );
 

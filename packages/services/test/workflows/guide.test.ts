@@ -115,27 +115,75 @@ test('a cancelled plan keeps the months that were paid', () =>
     expect([...charges.keys()]).toEqual(['a/0', 'a/1']);
   }));
 
+interface Answered {
+  round: number;
+  answer: string;
+}
+
+/** The web server only sends, so that the test decides when a worker is free. */
+async function openChat(cluster: WorkloadCluster) {
+  const answered: string[] = [];
+  const chat = defineWorkflow({
+    steps: {
+      answer(_, round: number, text: string): Answered {
+        answered.push(text);
+        return { round, answer: `${text} ${round}` };
+      },
+    },
+    async run({ steps, sleep, waitForRound }) {
+      for (let round = 0; ; round++) {
+        const text = await Promise.race([waitForRound<string>('message', round), sleep(3_600_000)]);
+        if (text === undefined) return;
+        await steps.answer(round, text);
+      }
+    },
+  });
+  const chats = await Workflows.open(cluster, 'order', chat, { work: false });
+
+  async function ask(id: string, text: string, requestId: string): Promise<string> {
+    const round = await chats.at(id, { idempotencyKey: requestId }).append('message', text);
+    for await (const { type, value } of chats.history(id, { follow: true, timeoutMs: 60_000 })) {
+      const found = value as Answered | undefined;
+      if (type === 'completed' && found?.round === round) return found.answer;
+    }
+    throw new Error('The chat has ended without an answer');
+  }
+  return { answered, chats, ask, work: () => Workflows.open(cluster, 'order', chat) };
+}
+
 test('a chat answers each message, and ends after an idle hour', () =>
   simulate(async (cluster) => {
-    const answered: string[] = [];
-    const chat = defineWorkflow({
-      steps: { answer: (_, text: string) => void answered.push(text) },
-      async run({ steps, sleep, waitForRound }) {
-        for (let round = 0; ; round++) {
-          const text = await Promise.race([waitForRound<string>('message', round), sleep(3_600_000)]);
-          if (text === undefined) return;
-          await steps.answer(text);
-        }
-      },
-    });
-    const chats = await Workflows.open(cluster, 'order', chat);
+    const { answered, chats, ask, work } = await openChat(cluster);
+    await work();
     await chats.at('ann').start();
-    for (const requestId of ['1', '1', '2'])
-      await chats.at('ann', { idempotencyKey: requestId }).append('message', 'Hello');
+    const answers = await Promise.all(['1', '1', '2'].map((requestId) => ask('ann', 'Hello', requestId)));
+    expect(answers).toEqual(['Hello 0', 'Hello 0', 'Hello 1']);
     await cluster.sleep(1_000);
     await cluster.skip(dayMs);
     await chats.at('ann').result();
+    await expect(ask('ann', 'Anybody?', '3')).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
     expect(answered).toEqual(['Hello', 'Hello']);
+  }));
+
+test('a message that is accepted while no worker is free is answered, or its sender learns otherwise', () =>
+  simulate(async (cluster) => {
+    const { answered, chats, ask, work } = await openChat(cluster);
+    const worker = await work();
+    for (const id of ['early', 'late']) await chats.at(id).start();
+    await cluster.sleep(1_000);
+    await worker.close();
+
+    await expect(ask('early', 'In time', '1')).rejects.toMatchObject({ code: 'ERR_ASK_TIMEOUT' });
+    await cluster.skip(3_600_000);
+    // The idle hour is in the history before this message, so the run will return without reading it.
+    const asked = Promise.allSettled([ask('early', 'In time', '1'), ask('late', 'Too late', '2')]);
+    await cluster.sleep(5_000);
+    await work();
+    expect(await asked).toMatchObject([
+      { value: 'In time 0' },
+      { reason: { message: 'The chat has ended without an answer' } },
+    ]);
+    expect(answered).toEqual(['In time']);
   }));
 
 test('an actor and a schedule start runs', async () => {

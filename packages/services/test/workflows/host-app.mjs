@@ -1,7 +1,7 @@
 // An app with promises, rejections and a context of its own beside a workflow with scopes. It prints what it has seen.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineWorkflow, NonRetryableError, Workflows, workflowActorUrl } from '@quorate/services';
 
 const seen = { log: [], unhandled: new Set(), strayContexts: 0, lostRejections: 0 };

@@ -1,6 +1,6 @@
 // Starts 200 runs, which is safe to repeat, and reports their steps and their end.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors, defineWorkflow, Workflows, workflowActorUrl } from '@quorate/services';
 import stock from './stock.mjs';
 
@@ -27,6 +27,7 @@ const stateMachines = { order: workflowActorUrl, stock: new URL('./stock.mjs', i
 const cluster = await Cluster.start({ nodes: 1, storage: { directory }, stateMachines });
 const orders = await Workflows.open(cluster, 'order', order, {
   ...patient,
+  eager: false,
   ttlMs: Number(ttlMs),
   concurrency: 200,
 });

@@ -5,7 +5,7 @@ import { simulateCluster } from '@quorate/simulation';
 import { expect, expectTypeOf, test } from 'vitest';
 import runActor from '../../src/workflows/actor.ts';
 import { reasonOf, startTrip } from './agency.ts';
-import { all, Shop } from './contract.ts';
+import { all, dayMs, Shop } from './contract.ts';
 import { onOneNode, stateMachines } from './shop.ts';
 
 const code = (code: string) => ({ code });
@@ -58,6 +58,17 @@ test('append fails for a run that is unknown, cancelled or has ended, and leaves
     await expect(run.append('message')).rejects.toMatchObject(code('ERR_CONFLICT'));
   }));
 
+test('the key of a round counts for as long as its run, and not only for a day', () =>
+  onOneNode(async (shop) => {
+    const { runs } = await startTrip(shop, ({ waitFor }) => waitFor('never'));
+    const pay = () => runs.at('a', { idempotencyKey: 'event' }).append('payment');
+    expect(await pay()).toBe(0);
+    await shop.cluster.skip(2 * dayMs);
+    await shop.sleep(5_000);
+    expect(await pay()).toBe(0);
+    expect((await all(runs.history('a'))).slice(1)).toMatchObject([{ type: 'notified', value: undefined }]);
+  }));
+
 test.each([-1, 0.5, Number.NaN])('the round %d makes the run stuck', (round) =>
   onOneNode(async (shop) => {
     const { until } = await startTrip(shop, ({ waitForRound }) =>
@@ -80,10 +91,10 @@ const chat = defineWorkflow({
 const desk = defineDurableActor({
   state: { replies: [] as unknown[] },
   methods: {
-    open({ send }, names: string[], topic: string, version?: number) {
+    open({ send }, names: string[], topic: string, version = 3) {
       for (const name of names) {
         const run = send<typeof chat>(name, 'a', { reply: 'noted' });
-        run.start({ topic }, { version });
+        run.start({ topic }, { version: version as 3 });
         run.notify('title', topic);
         run.append('message', 5);
         run.append('message', 6);
@@ -94,6 +105,7 @@ const desk = defineDurableActor({
       run.notify('title');
       run.append('message');
       expectTypeOf(run.start).parameter(0).toEqualTypeOf<{ topic: string }>();
+      expectTypeOf(run.start).parameter(1).toEqualTypeOf<{ readonly version: 3 }>();
       expectTypeOf(run).not.toHaveProperty('finish');
     },
   },
@@ -149,13 +161,15 @@ test('a run starts another that outlives it, and gets its rounds and errors thro
     const { run } = await startTrip(shop, async ({ call, scope }) => {
       const other = call<typeof chat>('parcel', 'chosen');
       const early = await other.notify('title').catch(reasonOf);
+      // @ts-expect-error The definition has another version.
       await other.start({ topic: 'tea' }, { version: 2 });
       const rounds = await scope(() => Promise.all([other.append('message', 5), other.append('message', 6)]));
       expectTypeOf(rounds).toEqualTypeOf<[number, number]>();
       // @ts-expect-error The input has another type.
-      const again = await other.start('coffee').catch(reasonOf);
+      const again = await other.start('coffee', { version: 3 }).catch(reasonOf);
       // @ts-expect-error There is no such option.
-      return [early, rounds, again, await other.start({ topic: 'tea' }, { id: 1 }).catch(reasonOf)];
+      const odd = await other.start({ topic: 'tea' }, { version: 3, id: 1 }).catch(reasonOf);
+      return [early, rounds, again, odd];
     });
     const parcels = await shop.open(chat, { name: 'parcel' });
     expect(await run.result()).toEqual(['ERR_NOT_FOUND', [0, 1], 'ERR_CONFLICT', 'ERR_OPTION_INVALID']);

@@ -1,5 +1,5 @@
 /** Runs the contract of workflows on real members or instances. */
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import { workflowActorUrl } from '@quorate/services';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';

@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineWorkflow, Workflows, workflowActorUrl } from '@quorate/services';
 import { expect, test } from 'vitest';
 import { isInCi } from '../../../core/test/ci-sample.ts';
@@ -163,7 +163,8 @@ test("a simulation takes workflowActor, and only the app's own rejections are un
 
 test('an app without workflows loads only the modules that export their names', () => {
   const dist = new URL('../../dist/', import.meta.url).href;
-  const urls = new Set([`${dist}index.module.js`, `${dist}machine.module.js`, `${dist}embed/index.js`]);
+  const embed = new URL('../../../web/dist/embed/index.js', import.meta.url).href;
+  const urls = new Set([`${dist}index.module.js`, `${dist}machine.module.js`, embed]);
   const modules = new Set<string>();
   for (const url of urls) {
     const isBundle = url.endsWith('.bundle.js');

@@ -3,7 +3,7 @@
 /** What long histories and many sleeping runs cost. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineWorkflow, Jobs, Workflows, workflowActorUrl } from '@quorate/services';
 import { expect, type TestContext, test } from 'vitest';
 import { Children } from '../processes/child.ts';

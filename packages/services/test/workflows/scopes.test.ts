@@ -242,7 +242,7 @@ for (const [name, { trip, cancelMs, log: expected, status }] of Object.entries(c
 test('a scope that throws cancels its children, and throws after they are undone', () =>
   onOneNode(async (shop) => {
     const { log, run } = await startTrip(shop, ({ scope, steps, child }) =>
-      scope(() => Promise.all([child('parcel', undefined), steps.decline(1_000)])).catch(() =>
+      scope(() => Promise.all([child('parcel', undefined, { version: 1 }), steps.decline(1_000)])).catch(() =>
         steps.say('caught'),
       ),
     );

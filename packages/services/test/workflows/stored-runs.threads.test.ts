@@ -2,27 +2,30 @@
 /** The runs that were stored on disk continue: see `write-runs.mjs` and `write-direct-turns.mjs` in `../stored-data`. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { test } from 'vitest';
 import { Children } from '../processes/child.ts';
 import { expectTurnsContinue, storedTurns } from './direct/stored-turns.ts';
-import { expectRunsFinish, stateMachines, stored } from './stored-runs.ts';
+import { expectRunsFinish, releases, stateMachines, stored } from './stored-runs.ts';
 
-test.concurrent.for(['directory', 'backup'])(
-  'the runs in a %s of 0.7.0 finish, and their steps keep their keys',
-  async (kind, { onTestFinished }) => {
+test.concurrent.for(
+  releases.flatMap((release) => ['directory', 'backup'].map((kind) => [kind, release] as const)),
+)(
+  'the runs in a %s of %s finish, and their steps keep their keys',
+  async ([kind, release], { onTestFinished }) => {
     const storage = { directory: join(new Children(onTestFinished).folder, 'data') };
-    if (kind === 'backup') await Cluster.restore(join(stored, kind), storage);
-    else cpSync(join(stored, kind), storage.directory, { recursive: true });
+    if (kind === 'backup') await Cluster.restore(join(stored, `runs-${release}`, kind), storage);
+    else cpSync(join(stored, `runs-${release}`, kind), storage.directory, { recursive: true });
     await using cluster = await Cluster.start({ nodes: 1, stateMachines, storage, startTimeoutMs: 60_000 });
-    await expectRunsFinish(cluster, 'directory');
+    await expectRunsFinish(cluster, release, 'directory');
   },
 );
 
-test.concurrent('the runs in a directory continue from the middle of their direct turns', async ({
-  onTestFinished,
-}) => {
-  const storage = { directory: new Children(onTestFinished).folder };
-  cpSync(join(storedTurns, 'directory'), storage.directory, { recursive: true });
-  await expectTurnsContinue({ storage });
-});
+test.concurrent.for(storedTurns)(
+  'the runs in the directory of %s continue from the middle of their turns',
+  async (name, { onTestFinished }) => {
+    const storage = { directory: new Children(onTestFinished).folder };
+    cpSync(join(stored, name, 'directory'), storage.directory, { recursive: true });
+    await expectTurnsContinue({ storage });
+  },
+);

@@ -1,13 +1,14 @@
 /** What must become of the runs that `../stored-data/write-runs.mjs` has stored. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { DurableActors, Workflows, workflowActorUrl } from '@quorate/services';
 import { expect } from 'vitest';
 import { type Attempt, defineTrip, parts } from '../stored-data/trip.mjs';
 import { all, stock } from './contract.ts';
 
-export const stored = join(import.meta.dirname, '../stored-data/runs-0.7.0');
+export const stored = join(import.meta.dirname, '../stored-data');
+export const releases = ['0.7.0', '0.8.0'];
 
 export const stateMachines = {
   ...Object.fromEntries([...parts, 'later'].map((name) => [name, workflowActorUrl])),
@@ -19,7 +20,7 @@ const stepped = ['old book a', 'new book held', 'new book c'];
 const raced = ['notice', '2', '1', '0'].map((branch) => `mail ${branch} held`);
 
 /** A result says whether the old or the new build has run its step. */
-const ends = {
+const endsWithoutScopes = {
   completed: 'old book a',
   stepping: stepped,
   retrying: 'new dial',
@@ -38,7 +39,7 @@ const ends = {
 };
 
 /** All that may still run, in its order. A recorded step or undo is never among it. */
-const remaining = {
+const remainingWithoutScopes = {
   stepping: ['book held', 'book c'],
   child: ['book held', 'book c'],
   'late child': ['book a'],
@@ -53,14 +54,32 @@ const remaining = {
   racing: ['0', 'notice', '1', '2'].map((branch) => `mail ${branch} held`),
 };
 
+/** 0.7.0 has no scopes. */
+const scoped = {
+  ends: {
+    scoped: ['NonRetryableError', 402, 7n, 'again'],
+    undoingScope: 'new book c',
+    timingOut: 'ERR_ASK_TIMEOUT',
+  },
+  remaining: {
+    scoped: ['unbook b'],
+    undoingScope: ['unbook undo held', 'unbook a', 'book c'],
+    timingOut: ['unbook a'],
+  },
+};
+
 /** An undo has the key of its step. */
 const stepOf = ({ run, what }: Attempt): string => `${run}: ${what.replace(/^unbook/, 'book')}`;
 
 /** @param writing names the file with the attempts that the writer has begun */
 export async function expectRunsFinish(
   cluster: Cluster,
+  release: string,
   writing: 'directory' | 'log' | 'rows',
 ): Promise<void> {
+  const hasScopes = release !== '0.7.0';
+  const ends = { ...endsWithoutScopes, ...(hasScopes && scoped.ends) };
+  const remaining = { ...remainingWithoutScopes, ...(hasScopes && scoped.remaining) };
   const attempts: Attempt[] = [];
   const trip = defineTrip(attempts);
   await using _later = await Workflows.open(cluster, 'later', trip, patient);
@@ -81,6 +100,7 @@ export async function expectRunsFinish(
     await runs.at('racing', patient).notify('early');
     await runs.at('waiting', patient).notify('go', 'went');
     await runs.at('cancelledLater', patient).cancel();
+    if (hasScopes) await runs.at('scoped', patient).append('message', 'again');
     for (const [id, end] of Object.entries(ends)) {
       const ending = runs.at(id, patient).result();
       expect(await ending.catch(({ code }) => code), `${part} ${id}`).toEqual(end);
@@ -99,7 +119,7 @@ export async function expectRunsFinish(
       parts.flatMap((part) => Object.entries(remaining).map(([id, steps]) => [`${part} ${id}`, steps])),
     ),
   );
-  expectSameKeys(JSON.parse(readFileSync(join(stored, `${writing}.json`), 'utf8')), attempts);
+  expectSameKeys(JSON.parse(readFileSync(join(stored, `runs-${release}/${writing}.json`), 'utf8')), attempts);
 }
 
 function expectSameKeys(before: readonly Attempt[], after: readonly Attempt[]): void {

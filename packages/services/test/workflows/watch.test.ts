@@ -58,7 +58,7 @@ test('a history that follows fails for a run that is unknown, removed or replace
     await expect(all(runs.history('b', follow))).rejects.toMatchObject(notFound);
     const [waiting, slow] = [runs.history('a', follow), runs.history('a', follow)];
     await Promise.all([waiting.next(), slow.next()]);
-    await Promise.all([expect(waiting.next()).rejects.toMatchObject(notFound), run.remove()]);
+    await Promise.all([expect(waiting.next()).rejects.toMatchObject(notFound), run.remove({ force: true })]);
     await run.start();
     await run.notify('paid');
     await run.result();

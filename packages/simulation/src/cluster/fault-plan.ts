@@ -50,7 +50,7 @@ export const strikeKinds = [
   'restart-client',
 ] as const;
 
-/** One of {@link strikeKinds}. */
+/** A kind of fault in the plan of a run, such as `crash` or `kill`. */
 export type StrikeKind = (typeof strikeKinds)[number];
 
 export interface Strike {

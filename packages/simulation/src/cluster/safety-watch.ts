@@ -1,7 +1,7 @@
 /** Checks a simulated cluster after every step: the safety properties of each group and epoch. Also records who led when. */
 
 import type { Reign } from '@quorate/consensus';
-import type { OpenedReplica } from '@quorate/consensus/internal';
+import type { OpenedReplica } from '@quorate/consensus/replica/open-replica';
 import type { NodeId } from '@quorate/core';
 import { EpochInvariants, type EpochNodeView } from './epoch-invariants.ts';
 import type { WatchedNode } from './simulated-node.ts';

@@ -1,8 +1,17 @@
 /** The state machines of named groups. A simulation loads no modules: it is given the definitions. */
+
+import type { GroupMachines } from '@quorate/cluster/groups/named-groups';
 import type { StateMachineDefinition } from '@quorate/consensus';
-import { type GroupMachines, servedVersionsOf } from '@quorate/consensus/internal';
+import { servedVersionsOf } from '@quorate/consensus/state/machine-versions';
+
+/** Unlike `load`, it answers at once. */
+export let definitionIn: (machines: SimulatedMachines, key: string) => StateMachineDefinition | undefined;
 
 export class SimulatedMachines implements GroupMachines {
+  static {
+    definitionIn = (machines, key) => machines.#definitions.get(key);
+  }
+
   readonly #definitions: ReadonlyMap<string, StateMachineDefinition>;
 
   constructor(byKey: Readonly<Record<string, StateMachineDefinition>>) {

@@ -1,19 +1,10 @@
 /** A process that runs the real `Cluster` on a simulated store, with shorthands for scripts. */
 import { setMaxListeners } from 'node:events';
-import type {
-  ActorSource,
-  Cluster,
-  ClusterOptions,
-  Group,
-  ServiceActorDefinition,
-  StateMachineDefinition,
-} from '@quorate/consensus';
-import {
-  type AnyDefinition,
-  type EngineReplica,
-  etcdLeaseSlackMs,
-  localNodeName,
-} from '@quorate/consensus/internal';
+import type { ActorSource, Cluster, ClusterOptions, Group, ServiceActorDefinition } from '@quorate/cluster';
+import { localNodeName, storeLeaseSlackMs } from '@quorate/cluster/format/on-store';
+import type { EngineReplica } from '@quorate/cluster/store/node/engine-replica';
+import type { StateMachineDefinition } from '@quorate/consensus';
+import type { AnyDefinition } from '@quorate/consensus/state-machine';
 import { CodedError, invariant } from '@quorate/core';
 import type { Machine } from '../world/machine.ts';
 import type { NodeProbes } from '../world/node-worker.ts';
@@ -46,7 +37,7 @@ export class SimulatedInstance<D extends AnyDefinition = StateMachineDefinition>
   readonly warnings: string[];
   readonly isNetworked = true;
   readonly isOnEtcd = true;
-  readonly leaseSlackMs = etcdLeaseSlackMs;
+  readonly leaseSlackMs = storeLeaseSlackMs;
   /** The `node-failed` events, as code and message. */
   readonly failures: string[] = [];
   /** The replicas that it has opened, by group, including those that have stopped since. */

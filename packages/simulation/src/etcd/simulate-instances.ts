@@ -1,6 +1,9 @@
 /** Runs a workload on instances that share a simulated store, and checks lease time and the replicas meanwhile. */
+
+import { storeLeaseSlackMs } from '@quorate/cluster/format/on-store';
+import type { EngineReplica } from '@quorate/cluster/store/node/engine-replica';
 import { clockRateRatioMax, type StateMachineDefinition } from '@quorate/consensus';
-import { type AnyDefinition, type EngineReplica, etcdLeaseSlackMs } from '@quorate/consensus/internal';
+import type { AnyDefinition } from '@quorate/consensus/state-machine';
 import { messageOf } from '@quorate/core';
 import { NodeClock } from '../cluster/virtual-time.ts';
 import { type EtcdFaults, noEtcdFaults } from '../world/simulated-store.ts';
@@ -125,7 +128,7 @@ export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> exte
           `lease time ran ${Math.round(aheadMs - watched.limitMs)} ms beyond its slack in group ${group}`,
         );
       watched.index = entry.index;
-      watched.limitMs = Math.min(watched.limitMs, aheadMs + etcdLeaseSlackMs);
+      watched.limitMs = Math.min(watched.limitMs, aheadMs + storeLeaseSlackMs);
       return applied;
     };
   }

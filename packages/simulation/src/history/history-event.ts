@@ -6,6 +6,7 @@
  * be used again, because the `info` has closed the operation and nothing is left to confuse with the next one.
  */
 import { CodedError } from '@quorate/core';
+import { isRecord, isWhole } from '@quorate/core/internal';
 import { type PlaceUnit, RecordedPlaces } from './event-places.ts';
 import { type History, type OperationKind, operationKinds } from './history.ts';
 import { HistoryRecorder } from './history-recorder.ts';
@@ -132,11 +133,11 @@ const processMax = 0x7fff_ffff;
 
 /** What is wrong with the fields of one event, or undefined. Fields that are not of the format are let be. */
 function eventViolation(event: unknown): string | undefined {
-  if (typeof event !== 'object' || event === null || Array.isArray(event)) {
+  if (!isRecord(event)) {
     return `not a JSON object such as ${exampleEvent}`;
   }
   const { process, type, f, key, value, result } = event as Record<keyof HistoryEvent, unknown>;
-  if (!Number.isInteger(process) || (process as number) < 0 || (process as number) > processMax) {
+  if (!isWhole(process, 0, processMax)) {
     return `"process" must be a whole number from 0 to ${processMax}, is ${shown(process)}`;
   }
   if (!(eventTypes as readonly unknown[]).includes(type)) {

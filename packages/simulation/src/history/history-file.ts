@@ -6,7 +6,8 @@
  */
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { decodedText } from './decoded-text.ts';
+import { CodedError } from '@quorate/core';
+import { utf8Chunks } from '@quorate/core/internal';
 import { type History, NEVER, operationAt } from './history.ts';
 import type { HistoryEvent } from './history-event.ts';
 import { HistoryParser } from './history-parser.ts';
@@ -25,12 +26,16 @@ export function parseHistory(text: string): History {
 }
 
 /**
- * Reads a history file in UTF-8 or UTF-16. The file is streamed, so its text need not fit in memory.
- * @throws CodedError `ERR_HISTORY_INVALID`, with the line. File system errors are passed through unchanged.
+ * Reads a history file in UTF-8. The file is streamed, so its text need not fit in memory.
+ * @throws CodedError `ERR_HISTORY_INVALID`, with the line, or with the path if the file is not UTF-8. File system errors
+ * are passed through unchanged.
  */
 export async function readHistoryFile(path: string): Promise<History> {
   const parser = new HistoryParser();
-  for await (const text of decodedText(createReadStream(path, { highWaterMark: 2 ** 20 }))) parser.push(text);
+  const chunks = createReadStream(path, { highWaterMark: 2 ** 20 });
+  const invalid = (problem: string): Error =>
+    new CodedError('ERR_HISTORY_INVALID', `${path} ${problem}`, { path });
+  for await (const text of utf8Chunks(chunks, invalid)) parser.push(text);
   return parser.end();
 }
 

@@ -3,7 +3,6 @@
  * any way, and blank ones are passed over.
  */
 import { ArrayElements } from './array-elements.ts';
-import { NO_TEXT } from './decoded-text.ts';
 import type { History } from './history.ts';
 import { exampleEvent, HistoryBuilder } from './history-event.ts';
 
@@ -99,8 +98,7 @@ function addEvent(builder: HistoryBuilder, text: string, place: number): void {
   try {
     event = JSON.parse(text);
   } catch (cause) {
-    const what = text.includes(NO_TEXT) ? 'invalid UTF-8' : 'not JSON';
-    builder.refuse(place, `${what}; an event is an object such as ${exampleEvent}`, { cause });
+    builder.refuse(place, `not JSON; an event is an object such as ${exampleEvent}`, { cause });
   }
   builder.add(event, place);
 }

@@ -1,5 +1,6 @@
 /** What has to hold of the members of a cluster with addresses: at every step, and after the faults have ended. */
-import type { ClusterIdentity, OpenedReplica } from '@quorate/consensus/internal';
+import type { ClusterIdentity } from '@quorate/cluster/membership/cluster-directory';
+import type { OpenedReplica } from '@quorate/consensus/replica/open-replica';
 import type { NodeId } from '@quorate/core';
 import { haveAllApplied } from '../cluster/run-judgement.ts';
 import { SafetyWatch } from '../cluster/safety-watch.ts';

@@ -1,6 +1,7 @@
 /** A machine of a cluster with addresses: it runs one process, as a member or as a client, which a supervisor restarts. */
+
+import type { ClusterIdentity } from '@quorate/cluster/membership/cluster-directory';
 import type { ReplicaTuning } from '@quorate/consensus';
-import type { ClusterIdentity } from '@quorate/consensus/internal';
 import { messageOf, type NodeId, type Random, type Timer } from '@quorate/core';
 import { networkedAlgorithm } from '../algorithms.ts';
 import type { WatchedNode } from '../cluster/simulated-node.ts';

@@ -1,5 +1,7 @@
 /** The calls that the simulated processes make, and the checks of their results. */
-import { defineStateMachine, type Group, NotYet } from '@quorate/consensus';
+
+import type { Group } from '@quorate/cluster';
+import { defineStateMachine, NotYet } from '@quorate/consensus';
 import { hasCode, invariant, messageOf } from '@quorate/core';
 import type { Process } from '../world/process.ts';
 

@@ -2,8 +2,7 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { optionInvalid } from '@quorate/core';
-import { decodedFile } from '../history/decoded-text.ts';
-import { parseTranscript, renderTranscript, type Transcript } from './transcript.ts';
+import { decodeTranscript, renderTranscript, type Transcript } from './transcript.ts';
 
 const folder = new URL('../../scenarios/', import.meta.url);
 const extension = '.txt';
@@ -22,7 +21,7 @@ export function scenarioNames(): readonly string[] {
  */
 export function readScenario(name: string): Transcript {
   if (!scenarioNames().includes(name)) throw optionInvalid('scenario', name, scenarioNames().join(', '));
-  return parseTranscript(name, decodedFile(readFileSync(new URL(`${name}${extension}`, folder))));
+  return decodeTranscript(name, readFileSync(new URL(`${name}${extension}`, folder)));
 }
 
 /** Overwrites the expected outputs in a scenario's file. Review the diff afterwards. */

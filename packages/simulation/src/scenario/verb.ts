@@ -5,6 +5,7 @@
  * other takes one: `expect leader among NODES within TIME`.
  */
 import { optionInvalid } from '@quorate/core';
+import { millisecondsIn } from '@quorate/core/internal';
 import type { ScenarioRunner } from './scenario-runner.ts';
 
 type ArgumentOf<Word extends string> =
@@ -35,9 +36,9 @@ export function verb<Form extends string>(
 
 /** Milliseconds of `250ms` or `15s`. @throws CodedError ERR_OPTION_INVALID */
 export function durationMs(word: string): number {
-  const [, number, unit] = /^(\d+(?:\.\d+)?)(ms|s)$/.exec(word) ?? [];
-  if (number === undefined) throw optionInvalid('time', word, 'a duration like 250ms or 15s');
-  return Number(number) * (unit === 's' ? 1_000 : 1);
+  const milliseconds = millisecondsIn(word);
+  if (Number.isNaN(milliseconds)) throw optionInvalid('time', word, 'a duration like 250ms or 15s');
+  return milliseconds;
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */

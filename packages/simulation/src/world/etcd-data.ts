@@ -1,4 +1,6 @@
 /** The keys and revisions of a simulated etcd, with its limits, quota and compaction. It has no time and no faults. */
+
+import { CodedError, invariant } from '@quorate/core';
 import {
   endOf,
   type Guard,
@@ -7,8 +9,7 @@ import {
   operationsMax,
   requestBytesMax,
   type Stored,
-} from '@quorate/consensus/internal';
-import { CodedError, invariant } from '@quorate/core';
+} from '@quorate/storage/stores/store';
 
 export const simulatedEndpoint = 'simulated:etcd';
 

@@ -1,11 +1,10 @@
 /** The simulated worker of a node. It runs the real control plane, and lets a run look at the replicas. */
+
+import type { Platform } from '@quorate/cluster/platform/platform';
+import type { EngineReplica } from '@quorate/cluster/store/node/engine-replica';
 import type { ReplicaTuning } from '@quorate/consensus';
-import {
-  type EngineReplica,
-  nodeActorName,
-  type OpenedReplica,
-  type Platform,
-} from '@quorate/consensus/internal';
+import { nodeActorName } from '@quorate/consensus/format/names';
+import type { OpenedReplica } from '@quorate/consensus/replica/open-replica';
 import type { NodeId, NodeRuntime } from '@quorate/core';
 import { type NodeBirth, type NodeThread, type RemoteControl, serveNode } from '@quorate/core/internal';
 import { portMs } from './simulated-port.ts';

@@ -1,17 +1,7 @@
 /** A twin of the tables and functions that Quorate keeps in PostgreSQL, for one prefix. It has no connections and no faults. */
-import {
-  type Change,
-  type Facts,
-  type Item,
-  type Operation,
-  presenceMs,
-  type Reading,
-  type Result,
-  type Seen,
-  type Standing,
-  type Stored,
-  type StoreEntry,
-} from '@quorate/consensus/internal';
+import type { Change, Facts, Seen, Standing } from '@quorate/storage/stores/postgres/continuity';
+import type { Item, Reading, Result, Entry as StoreEntry } from '@quorate/storage/stores/postgres/exchange';
+import { type Operation, presenceMs, type Stored } from '@quorate/storage/stores/store';
 import { type EtcdBackup, EtcdData } from './etcd-data.ts';
 
 interface Commit {

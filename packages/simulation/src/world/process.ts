@@ -1,21 +1,12 @@
 /** A simulated process: a main thread that runs the real `Cluster`, and the threads that this starts for its nodes. */
-import {
-  Cluster,
-  type ClusterLogger,
-  type ClusterOptions,
-  type ConnectOptions,
-  type StateMachineDefinition,
-} from '@quorate/consensus';
-import {
-  type AnyDefinition,
-  type Platform,
-  PostgresStore,
-  platformOf,
-  type ServiceDefinition,
-  ServiceRegistry,
-} from '@quorate/consensus/internal';
+import { Cluster, type ClusterLogger, type ClusterOptions, type ConnectOptions } from '@quorate/cluster';
+import { type ServiceDefinition, ServiceRegistry } from '@quorate/cluster/groups/service-registry';
+import { type Platform, platformOf } from '@quorate/cluster/platform/platform';
+import type { StateMachineDefinition } from '@quorate/consensus';
+import type { AnyDefinition } from '@quorate/consensus/state-machine';
 import { invariant } from '@quorate/core';
 import { platformKey } from '@quorate/core/internal';
+import { PostgresStore } from '@quorate/storage/stores/postgres/postgres-store';
 import { type NodeProbes, NodeWorker } from './node-worker.ts';
 import { simulateHandlerThread } from './simulated-handler-thread.ts';
 import { type MemoryOptions, SimulatedMemory } from './simulated-memory.ts';

@@ -1,13 +1,14 @@
 /** A handler thread of a simulated node. Its marks and answers appear when the time that its handlers spend has passed. */
+
+import type { Platform } from '@quorate/cluster/platform/platform';
 import {
   type HandlerThread,
   type HandlerThreadEvents,
   markAnswered,
   markProgress,
   newProgress,
-  type Platform,
   serveHandlers,
-} from '@quorate/consensus/internal';
+} from '@quorate/consensus/handlers/handler-thread';
 import { pause } from '@quorate/core/internal';
 import type { SimulatedThread } from './simulated-thread.ts';
 

@@ -1,5 +1,5 @@
 /** The memory of a simulated process. The heap of a node follows from the states of its replicas. */
-import type { Platform } from '@quorate/consensus/internal';
+import type { Platform } from '@quorate/cluster/platform/platform';
 import type { NodeWorker } from './node-worker.ts';
 
 export interface MemoryOptions {

@@ -1,12 +1,9 @@
 /** A twin of a PostgreSQL server and of its driver in virtual time, below the real store. A fail-over can lose commits. */
-import {
-  type Driver,
-  type Inspection,
-  type Item,
-  inspection,
-  statementsFor,
-} from '@quorate/consensus/internal';
+
 import type { Random } from '@quorate/core';
+import type { Driver } from '@quorate/storage/stores/postgres/connection';
+import type { Item } from '@quorate/storage/stores/postgres/exchange';
+import { type Inspection, inspection, statementsFor } from '@quorate/storage/stores/postgres/schema';
 import { NodeClock, type VirtualTime } from '../cluster/virtual-time.ts';
 import { PostgresData, type PostgresImage } from './postgres-data.ts';
 

@@ -1,5 +1,6 @@
 /** Runs a side task in steps on its node's simulated thread, so that the node continues between them. */
-import type { Platform, SideOrder, SideTask } from '@quorate/consensus/internal';
+import type { Platform } from '@quorate/cluster/platform/platform';
+import type { SideOrder, SideTask } from '@quorate/cluster/platform/side-task';
 import type { SimulatedThread } from './simulated-thread.ts';
 
 const instructionsPerMs = 4e6;

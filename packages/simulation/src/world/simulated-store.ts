@@ -1,4 +1,6 @@
 /** One instance's connection to the simulated etcd, with everything that can go wrong on the way. */
+
+import type { CodedError, Random, Timer } from '@quorate/core';
 import {
   type Guard,
   type Operation,
@@ -8,8 +10,7 @@ import {
   type ScanOptions,
   type Store,
   type Stored,
-} from '@quorate/consensus/internal';
-import type { CodedError, Random, Timer } from '@quorate/core';
+} from '@quorate/storage/stores/store';
 import type { NodeClock, VirtualTime } from '../cluster/virtual-time.ts';
 import { type Change, type EtcdData, etcdError, simulatedEndpoint } from './etcd-data.ts';
 

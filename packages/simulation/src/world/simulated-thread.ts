@@ -1,5 +1,5 @@
 /** A thread of a simulated process. It is the clock of all code that runs in it, and carries that code's platform. */
-import type { Platform } from '@quorate/consensus/internal';
+import type { Platform } from '@quorate/cluster/platform/platform';
 import type { Random, Timer } from '@quorate/core';
 import { platformKey } from '@quorate/core/internal';
 import type { SimulatedDisk } from '../cluster/simulated-disk.ts';

@@ -191,17 +191,22 @@ test('an ask that misses a short timeout costs the asks with more time no answer
 /** Sends messages of 100 ms. @param patienceOf after how long the caller of a message aborts it, if it does */
 async function withSignals(
   { system, sleep }: Scene,
-  load: { readonly from?: string; readonly calls: number; readonly everyMs: number },
+  load: {
+    readonly from?: string;
+    readonly calls: number;
+    readonly everyMs: number;
+    readonly options?: { timeoutMs?: number };
+  },
   patienceOf: (id: number) => number | undefined,
 ): Promise<string[]> {
-  const { from = 'app', calls, everyMs } = load;
+  const { from = 'app', calls, everyMs, options = { timeoutMs: 600_000 } } = load;
   await system.spawn(`${from}/sender`, 'test:sender');
   const pool = senders.get(from)?.actor('app/pool') as Scene['pool'];
   const asks = [];
   for (let id = 0; id < calls; id++) {
     const [aborting, patienceMs] = [new AbortController(), patienceOf(id)];
     if (patienceMs !== undefined) void sleep(patienceMs).then(() => aborting.abort());
-    asks.push(outcomeOf(pool.ask(['work', id, 100], { signal: aborting.signal, timeoutMs: 600_000 })));
+    asks.push(outcomeOf(pool.ask(['work', id, 100], { ...options, signal: aborting.signal })));
     if (everyMs > 0) await sleep(everyMs);
   }
   return Promise.all(asks);
@@ -212,7 +217,7 @@ test.each([
   ['at any age', 'app', (id: number) => 300 + ((id * 7_919) % 1_500)],
   ['on another node', 'c', () => 1_000],
 ])(
-  'a pool warns once, and refuses nothing, if its callers keep giving up by signal %s',
+  'a pool warns once, and refuses nothing, if callers with a long timeout keep giving up by signal %s',
   (_, from, patienceOf) =>
     run({}, async (scene) => {
       const outcomes = await withSignals(scene, { from, calls: 300, everyMs: 66 }, patienceOf);
@@ -222,6 +227,45 @@ test.each([
       ]);
     }),
 );
+
+const two = { nodes: ['a', 'b'] };
+/** Half as much again as two members can do. */
+const onlySignals = { calls: 600, everyMs: 33, options: {} };
+
+test.each([
+  ['at one age', () => 1_000],
+  ['early or late', (id: number) => (id % 4 === 0 ? 250 : 1_500)],
+])('a pool answers what it can if callers without a timeout keep giving up %s', (_, patienceOf) =>
+  run(two, async (scene) => {
+    const outcomes = await withSignals(scene, onlySignals, patienceOf);
+    expect(count(outcomes.slice(300), 'answered')).toBeGreaterThan(170);
+    expect([count(outcomes, 'ERR_OVERLOADED'), scene.warnings]).toEqual([0, []]);
+  }),
+);
+
+test('it does not pass over a patient caller for long, and keeps the order again once its queue is empty', () =>
+  run(two, async (scene) => {
+    const { pool, sleep, begun } = scene;
+    const { signal } = new AbortController();
+    const patient = sleep(10_000).then(() =>
+      Promise.all([
+        outcomeOf(pool.ask(['work', -1, 1], { signal, timeoutMs: 1_500 })),
+        outcomeOf(pool.ask(['work', -2, 1], { signal })),
+      ]),
+    );
+    await withSignals(scene, onlySignals, () => 1_000);
+    expect(await patient).toEqual(['answered', 'answered']);
+    const ids = [-3, -4, -5, -6, -7, -8];
+    await Promise.all(ids.map((id) => pool.ask(['work', id, -10 * id], { signal })));
+    expect([...begun].slice(-3)).toEqual(ids.slice(-3));
+  }));
+
+test('a pool of one member keeps the order, and warns instead', () =>
+  run({}, async (scene) => {
+    await withSignals(scene, { ...onlySignals, calls: 300, everyMs: 66 }, () => 1_000);
+    expect([...scene.begun]).toEqual([...scene.begun].sort((a, b) => a - b));
+    expect(scene.warnings).toHaveLength(1);
+  }));
 
 test.each([
   ['now and then in a long queue', { everyMs: 0 }, (id: number) => (id % 10 === 0 ? id * 50 : undefined)],

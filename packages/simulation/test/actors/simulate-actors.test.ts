@@ -1,5 +1,5 @@
 /** `simulateActors`: time is virtual, runs repeat, modules can be replaced, and faults have their effect. */
-import { type ActorSystem, defineActor, silentLog } from '@quorate/core';
+import { type ActorSystem, defineActor } from '@quorate/core';
 import { expect, test } from 'vitest';
 import {
   type ActorSimulation,
@@ -138,6 +138,9 @@ test.each<object>([
   { nodes: [] },
   { local: {} },
   { virtualMsMax: 0 },
+  { limits: { turnMs: -1 } },
+  { limits: { turns: 1 } },
+  { restart: { max: 1, withinMs: 1, beyond: 'stop' } },
   { modules: { './list.js': list } },
   { modules: { 'test:list': () => ({}) } },
 ])('rejects the options %o', async (options) => {
@@ -152,13 +155,7 @@ test('an ask of an actor that awaits real I/O fails with the remedy', async () =
   );
 });
 
-test('a listener for a misspelled event gets a warning', async () => {
-  const warnings: string[] = [];
-  const log = { ...silentLog, warn: (line: string) => void warnings.push(line) };
-  const listen = async (system: ActorSystem) => {
-    system.on('node-down', () => {});
-    system.on('nodeDown' as 'node-down', () => {});
-  };
-  await run(listen, { log });
-  expect(warnings).toEqual([expect.stringMatching(/unknown event nodeDown; allowed: .*node-down/)]);
+test('a listener for a misspelled event is rejected', async () => {
+  const listen = async (system: ActorSystem) => void system.on('nodeDown' as 'node-down', () => {});
+  await expect(run(listen)).rejects.toThrow(/"nodeDown" is not allowed; allowed: .*node-down/);
 });

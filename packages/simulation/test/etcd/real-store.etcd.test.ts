@@ -1,9 +1,10 @@
 /** The real client keeps the promises of `Store` on a real etcd. `npm run test:etcd` runs it. */
 import { setTimeout } from 'node:timers/promises';
-import { openEtcdStore, type Store } from '@quorate/consensus/internal';
+import { openEtcdStore } from '@quorate/storage/stores/etcd/etcd-store';
+import type { Store } from '@quorate/storage/stores/store';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { RealEtcd } from '../../../consensus/test/platform/stores/etcd/real-etcd.ts';
 import { eventually } from '../../../core/test/eventually.ts';
+import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { quotaBytes, testStore } from './store-behaviour.ts';
 
 let etcd: RealEtcd;

@@ -1,18 +1,15 @@
 /** The store keeps the promises of `Store` on a real PostgreSQL behind pgbouncer. `npm run test:postgres` runs it. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
-import { platformOf, type Store, type StoreUse } from '@quorate/consensus/internal';
+import { platformOf } from '@quorate/cluster/platform/platform';
 import { systemClock } from '@quorate/core';
+import type { Store, StoreUse } from '@quorate/storage/stores/store';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { Database } from '../../../consensus/dist/platform/stores/postgres/database.js';
-import { loadDriver } from '../../../consensus/dist/platform/stores/postgres/pg-driver.js';
-import { checkPostgresOptions } from '../../../consensus/dist/platform/stores/postgres-options.js';
-import { addressOf } from '../../../consensus/test/platform/stores/postgres/address.ts';
-import {
-  eventually,
-  RealPostgres,
-  urlOf,
-} from '../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { Database } from '../../../storage/dist/stores/postgres/database.js';
+import { loadDriver } from '../../../storage/dist/stores/postgres/pg-driver.js';
+import { checkPostgresOptions } from '../../../storage/dist/stores/postgres-options.js';
+import { addressOf } from '../../../storage/test/stores/postgres/address.ts';
+import { eventually, RealPostgres, urlOf } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { testStore } from './store-behaviour.ts';
 
 let server: RealPostgres;

@@ -1,6 +1,7 @@
 /** The store keeps the promises of `Store` on the twin of PostgreSQL, as it does on a real server. */
-import { PostgresStore } from '@quorate/consensus/internal';
+
 import { seededRandom } from '@quorate/core';
+import { PostgresStore } from '@quorate/storage/stores/postgres/postgres-store';
 import { expect } from 'vitest';
 import { NodeClock, VirtualTime } from '../../src/cluster/virtual-time.ts';
 import { SimulatedPostgres, simulatedPostgresUrl } from '../../src/world/simulated-postgres.ts';

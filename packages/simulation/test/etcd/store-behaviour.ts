@@ -1,6 +1,7 @@
 /** What the port `Store` promises. Both engines run these same tests, on their twins and on real servers. */
-import type { Operation, ScanOptions, Store, Stored, StoreUse } from '@quorate/consensus/internal';
+
 import type { CodedError } from '@quorate/core';
+import type { Operation, ScanOptions, Store, Stored, StoreUse } from '@quorate/storage/stores/store';
 import { expect, test } from 'vitest';
 
 export const quotaBytes = 8 * 2 ** 20;

@@ -43,7 +43,7 @@ export const plantedCrashGuards: readonly PlantedCrashGuard[] = [
   },
   {
     guard: 'every message is for its epoch; for any',
-    removals: [method('consensus/src/replication/replica/epochs.ts#Epochs#runOf', () => (self) => self.run)],
+    removals: [method('consensus/src/replica/epochs.ts#Epochs#runOf', () => (self) => self.run)],
     red: /all are in one epoch/,
   },
   {

@@ -6,7 +6,7 @@ const stampedKinds = [6, 11];
 const leaseTimeAt = 9;
 
 export const stampsByWallClock = method(
-  'consensus/src/replication/replica/epoch-run.ts#EpochRun#input',
+  'consensus/src/replica/epoch-run.ts#EpochRun#input',
   (input) => (run, given) => {
     for (const { payload, timeMs } of given.proposals ?? []) {
       if (stampedKinds.includes(payload[0] ?? 0))

@@ -52,7 +52,7 @@ const neverFails = (operation: AnyFunction | undefined): AnyFunction => {
 
 /** With every snapshot the log forgets all that is committed. */
 const forgetsAtOnce = method(
-  'consensus/src/replication/replica/replica.ts#Replica#compacted',
+  'consensus/src/replica/replica.ts#Replica#compacted',
   (compacted) => (replica, place) =>
     compacted.call(replica, { ...place, index: replica.status().commitIndex }),
 );
@@ -302,7 +302,7 @@ export const livenessGuards: readonly PlantedGuard[] = [
     scenario: '18-slow-state-machine',
     protocols: both,
     guard: 'a replica whose state is too far behind listens to no peer; it takes everything in',
-    removals: [rule('consensus/src/replication/replica/apply-queue.ts#mayListen', () => () => true)],
+    removals: [rule('consensus/src/replica/apply-queue.ts#mayListen', () => () => true)],
     red: /bytes waited on c/,
   },
   {

@@ -53,14 +53,11 @@ const membersStay: Removal = {
 
 /** A message counts in the present epoch, whichever it was sent in. */
 const epochsMix = method(
-  'consensus/src/replication/replica/epochs.ts#Epochs#receive',
+  'consensus/src/replica/epochs.ts#Epochs#receive',
   () => (self, from, _, wire) => self.run.receive(from, wire),
 );
 
-const leavesBehind = method(
-  'consensus/src/replication/replica/epochs.ts#Epochs#leftBehind',
-  () => () => undefined,
-);
+const leavesBehind = method('consensus/src/replica/epochs.ts#Epochs#leftBehind', () => () => undefined);
 const foundedForAnother = rule(
   'consensus/src/protocols/raft/state.ts#foundingHardState',
   (original) => (founding) => original({ ...founding, appointed: founding.members.at(-1) }),
@@ -69,7 +66,7 @@ const foundedForAnother = rule(
 /** The first disk on which each node was seen to learn. */
 const firstDisks = new Map<string, string>();
 const learnersByName = method(
-  'consensus/src/replication/replica/reconfiguration.ts#Reconfiguration#asked',
+  'consensus/src/replica/reconfiguration.ts#Reconfiguration#asked',
   (original) => (self, learner, ask) => {
     const diskId = firstDisks.get(learner) ?? ask.diskId;
     firstDisks.set(learner, diskId);
@@ -198,9 +195,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '52-ended-epoch-rests',
     protocols: both,
     guard: 'who hears that its epoch has passed asks to be brought along; it goes on as before',
-    removals: [
-      method('consensus/src/replication/replica/epochs.ts#Epochs#epochPassed', () => () => undefined),
-    ],
+    removals: [method('consensus/src/replica/epochs.ts#Epochs#epochPassed', () => () => undefined)],
     red: /not within 2000 ms: c is in epoch 4/,
   },
   {
@@ -222,10 +217,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'an end of the epoch that is refused for now is proposed again; it is taken for proposed',
     removals: [
-      method(
-        'consensus/src/replication/replica/reconfiguration.ts#Reconfiguration#stopRefused',
-        () => () => undefined,
-      ),
+      method('consensus/src/replica/reconfiguration.ts#Reconfiguration#stopRefused', () => () => undefined),
     ],
     red: /- epoch 2: a b/,
   },
@@ -312,9 +304,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     scenario: '58-after-the-end',
     protocols: raft,
     guard: 'whoever waits for what stands behind the end of an epoch is told to ask again; nobody is',
-    removals: [
-      method('consensus/src/replication/replica/proposals.ts#Proposals#orphan', () => () => undefined),
-    ],
+    removals: [method('consensus/src/replica/proposals.ts#Proposals#orphan', () => () => undefined)],
     red: /\+ client 1: put x 2 -> outcome unknown/,
   },
   {
@@ -354,7 +344,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'members are changed when so many of the next can vote that they are a quorum; at once',
     removals: [
       rule(
-        'consensus/src/client/groups/epoch-order.ts#changeTo',
+        'cluster/src/groups/epoch-order.ts#changeTo',
         (changeTo) => (next, present, renewed) =>
           changeTo(next, present, next.members.length < present.members.length ? [] : renewed),
       ),
@@ -367,7 +357,7 @@ export const memberAndEpochGuards: readonly PlantedGuard[] = [
     guard: 'a disk is taken away when no order from before can take effect any more; at once',
     removals: [
       method(
-        'consensus/src/cluster/membership/group-follower.ts#GroupFollower#confirmed',
+        'cluster/src/membership/group-follower.ts#GroupFollower#confirmed',
         () => (groups, group) => groups.reported(group),
       ),
     ],

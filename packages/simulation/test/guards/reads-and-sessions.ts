@@ -2,7 +2,7 @@
 import { both, method, type PlantedGuard, paxos, raft, rule } from './removal.ts';
 
 export const forgetsSessions = method(
-  'consensus/src/replication/state/session-table.ts#SessionTable#restore',
+  'consensus/src/state/session-table.ts#SessionTable#restore',
   () => () => undefined,
 );
 
@@ -17,11 +17,11 @@ const ownTimeMs = (table: object, logTimeMs: number): number => {
 /** Both look at that clock: a session is as old as the one says, since what the other said. */
 const expireByOwnClock = [
   method(
-    'consensus/src/replication/state/session-table.ts#SessionTable#open',
+    'consensus/src/state/session-table.ts#SessionTable#open',
     (original) => (self, name, nonce, nowMs) => original.call(self, name, nonce, ownTimeMs(self, nowMs)),
   ),
   method(
-    'consensus/src/replication/state/session-table.ts#SessionTable#record',
+    'consensus/src/state/session-table.ts#SessionTable#record',
     (original) => (self, header, results, nowMs) =>
       original.call(self, header, results, ownTimeMs(self, nowMs)),
   ),
@@ -117,7 +117,7 @@ export const readAndSessionGuards: readonly PlantedGuard[] = [
     guard: 'a session read waits for what its session has seen; it does not',
     removals: [
       method(
-        'consensus/src/replication/replica/reads.ts#PendingReads#serveFrom',
+        'consensus/src/replica/reads.ts#PendingReads#serveFrom',
         (original) =>
           (self, read, _, ...rest) =>
             original.call(self, read, 0, ...rest),

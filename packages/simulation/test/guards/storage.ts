@@ -16,7 +16,7 @@ const judgeTail = rule('storage/src/wal/tail-verdict.ts#judgeTail', () => () => 
 
 /** Snapshots are trusted as those of a machine that cannot have a second instance. */
 export const noSnapshotTrial = method(
-  'consensus/src/replication/state/shared-state.ts#SharedStateDetector#isShared',
+  'consensus/src/state/shared-state.ts#SharedStateDetector#hasChanged',
   () => async () => true,
 );
 
@@ -59,7 +59,7 @@ const ownWriteAtOnce: Removal = {
 };
 
 const startsWithoutState = rule(
-  'consensus/src/replication/replica/snapshots/state-file.ts#restoreSnapshot',
+  'consensus/src/replica/snapshots/state-file.ts#restoreSnapshot',
   (original) =>
     async (...values) =>
       original(...values).catch(() => undefined),
@@ -139,10 +139,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'what a received snapshot holds takes the place of the state; the state stays',
     removals: [
-      rule(
-        'consensus/src/replication/replica/snapshots/state-file.ts#restoreSnapshot',
-        () => async () => undefined,
-      ),
+      rule('consensus/src/replica/snapshots/state-file.ts#restoreSnapshot', () => async () => undefined),
     ],
     red: /a stops: entry/,
   },
@@ -206,7 +203,7 @@ export const storageGuards: readonly PlantedGuard[] = [
     guard: 'the snapshot before the newest is kept, and what came after it; the newest alone counts',
     removals: [
       rule(
-        'consensus/src/replication/replica/snapshots/state-file.ts#basesOf',
+        'consensus/src/replica/snapshots/state-file.ts#basesOf',
         (original) =>
           (...values) =>
             (original(...values) as unknown[]).slice(0, 1),
@@ -271,16 +268,14 @@ export const storageGuards: readonly PlantedGuard[] = [
     scenario: '42-non-deterministic',
     protocols: both,
     guard: 'a minority that differs stops, and without a majority all stop; nobody does',
-    removals: [
-      rule('consensus/src/replication/state/state-hash.ts#judgeDivergence', () => () => ({ type: 'open' })),
-    ],
+    removals: [rule('consensus/src/state/state-hash.ts#judgeDivergence', () => () => ({ type: 'open' }))],
     red: /not within 1000 ms: c stops/,
   },
   {
     scenario: '42-non-deterministic',
     protocols: both,
     guard: 'replicas compare what their states come to; they compare results alone',
-    removals: [rule('consensus/src/replication/state/app-machine.ts#digestOf', () => () => null)],
+    removals: [rule('consensus/src/state/app-machine.ts#digestOf', () => () => null)],
     red: /not within 1000 ms: c stops/,
   },
   {
@@ -288,15 +283,9 @@ export const storageGuards: readonly PlantedGuard[] = [
     protocols: both,
     guard: 'a snapshot that cannot be read is written anew; it is not',
     removals: [
-      method(
-        'consensus/src/replication/replica/snapshots/snapshot-keeper.ts#SnapshotKeeper#want',
-        () => () => undefined,
-      ),
+      method('consensus/src/replica/snapshots/snapshot-keeper.ts#SnapshotKeeper#want', () => () => undefined),
       // A pause in the commands would also replace the file.
-      method(
-        'consensus/src/replication/replica/snapshots/pause-watch.ts#PauseWatch#applied',
-        () => () => undefined,
-      ),
+      method('consensus/src/replica/snapshots/pause-watch.ts#PauseWatch#applied', () => () => undefined),
     ],
     red: /the replicas agree/,
   },

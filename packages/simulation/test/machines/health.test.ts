@@ -1,6 +1,6 @@
 // @module-tag slow
 /** The health `ok` permits stopping any one member, whichever process has reported it. */
-import type { Cluster, ClusterHealth } from '@quorate/consensus';
+import type { Cluster, ClusterHealth } from '@quorate/cluster';
 import { expect, test } from 'vitest';
 import { MachinesRun } from '../../src/machines/machines-run.ts';
 import { beginChange, prepareChanges } from '../../src/machines/member-changes.ts';

@@ -1,7 +1,8 @@
 // @module-tag slow
 /** A leader that has become slow hands over, and one that has not keeps its groups. */
-import { type ClusterOptions, defineStateMachine } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+import type { ClusterOptions } from '@quorate/cluster';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
+import { defineStateMachine } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { networkedAlgorithm } from '../../src/algorithms.ts';

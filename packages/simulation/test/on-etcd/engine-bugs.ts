@@ -2,7 +2,7 @@
 import { method, type Removal } from '../guards/removal.ts';
 import { keys } from './ledger.ts';
 
-const node = 'consensus/src/store/node';
+const node = 'cluster/src/store/node';
 
 const takesAsNext = (verdict: string): Removal =>
   method(

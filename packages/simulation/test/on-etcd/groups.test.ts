@@ -1,6 +1,6 @@
 /** Named groups on etcd. */
 import { expect, test } from 'vitest';
-import { keysOf } from '../../../consensus/src/platform/stores/keys.ts';
+import { keysOf } from '../../../storage/src/stores/keys.ts';
 import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/instance.ts';
 import { simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import { atWrite, failureOf, keys, type Ledger, ledger, patient, tuning } from './ledger.ts';

@@ -1,7 +1,7 @@
 /** The state machine of most tests on etcd, and what they look at in the simulated etcd. */
 import { defineStateMachine } from '@quorate/consensus';
-import { keysOf } from '../../../consensus/src/platform/stores/keys.ts';
-import { decodeSnapshots, type SnapshotInfo } from '../../../consensus/src/store/format/values.ts';
+import { decodeSnapshots, type SnapshotInfo } from '../../../cluster/src/store/format/values.ts';
+import { keysOf } from '../../../storage/src/stores/keys.ts';
 import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/instance.ts';
 import type { InstancesRun } from '../../src/etcd/simulate-instances.ts';
 

@@ -2,7 +2,7 @@
 /** What callers and monitors see while etcd is unreachable, full or restored, and when instances disagree. */
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
-import { decodeIdentity, encodeJson } from '../../../consensus/src/store/format/values.ts';
+import { decodeIdentity, encodeJson } from '../../../cluster/src/store/format/values.ts';
 import { simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import { noEtcdFaults } from '../../src/world/simulated-store.ts';
 import { failureOf, keys, type Ledger, ledger, ledgerWith, patient, read, tuning, write } from './ledger.ts';

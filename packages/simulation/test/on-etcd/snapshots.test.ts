@@ -2,7 +2,7 @@
 /** Snapshots in etcd, the trimming of the log, and the memory of an instance that is behind. */
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
-import { chunkKey, chunksOf } from '../../../consensus/src/platform/stores/keys.ts';
+import { chunkKey, chunksOf } from '../../../storage/src/stores/keys.ts';
 import type { SimulatedInstance } from '../../src/etcd/instance.ts';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import {

@@ -2,7 +2,7 @@
 /** Rolling deploys on etcd. */
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
-import { decodeGate } from '../../../consensus/src/store/format/values.ts';
+import { decodeGate } from '../../../cluster/src/store/format/values.ts';
 import type { SimulatedInstance } from '../../src/etcd/instance.ts';
 import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import { usualEtcdFaults } from '../../src/world/simulated-store.ts';

@@ -1,7 +1,9 @@
 // @module-tag slow
 /** Disk errors, catch-up and maintenance of a state on disk. `sim --lifecycle` combines the operations with faults. */
-import { Cluster } from '@quorate/consensus';
-import { inspectDirectoryOn, recover, split } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import { inspectDirectoryOn } from '@quorate/cluster/maintenance/inspection/inspect-directory';
+import { recover } from '@quorate/cluster/maintenance/move/recover';
+import { split } from '@quorate/cluster/maintenance/move/split';
 import { describe, expect, test } from 'vitest';
 import { type ledger, machines, names, patient, Site } from './site.ts';
 

@@ -1,6 +1,6 @@
 // @module-tag slow
 /** Releases of an SQL state machine, and its failing wake, in each of the four ways to run. */
-import { defineSqlMachine } from '@quorate/consensus/sql';
+import { defineSqlMachine } from '@quorate/sql';
 import { expect, test } from 'vitest';
 import { World } from '../../src/world/world.ts';
 import { ways } from '../ways.ts';

@@ -75,6 +75,22 @@ test('while no thread can start, calls fail at once with the cause, and starts a
     expect(await work(pool, 0)).toEqual([0]);
   }));
 
+test('after a thread has handled a call, the pauses between failed starts are short again', () =>
+  run({ threadsMax: 1 }, async (pool, stage) => {
+    const startsInOutage = async (): Promise<number> => {
+      const before = stage.process.nodeStarts;
+      stage.factory = 'throws';
+      await errorOf(calls(pool).run(0, 0, 'crash'));
+      await stage.world.sleep(5_000);
+      const starts = stage.process.nodeStarts - before;
+      stage.factory = 'works';
+      await stage.world.sleep(10_100);
+      await work(pool, 0);
+      return starts;
+    };
+    expect([await startsInOutage(), await startsInOutage()]).toEqual([6, 6]);
+  }));
+
 test('a factory that breaks after a throw does not keep calls waiting', () =>
   run({ threadsMax: 1, resume: false }, async (pool, stage) => {
     stage.factory = 'throws';
@@ -98,6 +114,14 @@ test('a renewal with a bad argument fails no call, and the former argument appli
     expect(error).toMatchObject({ code: 'ERR_ACTOR_FAILED', message: 'the factory is broken' });
     await pool.renew();
     expect(new Set(stage.lives.map(({ argument }) => argument))).toEqual(new Set(['good']));
+  }));
+
+test('a renewal that fails returns to the last argument that has served, not to the first', () =>
+  run({ argument: 'first' }, async (pool, stage) => {
+    await pool.renew({ argument: 'second' });
+    await errorOf(pool.renew({ argument: 'bad' }));
+    await work(pool, 0);
+    expect(stage.runs.map(({ life }) => life.argument)).toEqual(['second']);
   }));
 
 test('a renewal and a stop each get rid of a thread whose factory never ends', () =>

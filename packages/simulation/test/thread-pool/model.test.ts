@@ -71,7 +71,7 @@ test.each([
     'void thread.handle.kill()',
     'this.threads.forEach((one) => one.handle.kill())',
   ],
-  ['a loop keeps its thread', 'answered', 'crew.interrupt(node);\n  }', '}'],
+  ['a loop keeps its thread', 'answered', 'workers.interrupt(node);\n  }', '}'],
   ['the limit is late', 'runMsMax', 'local.clock, runMsMax,', 'local.clock, runMsMax + 50,'],
   ['a thread gets one more call', 'recycleAfterCalls', '++thread.calls.given', 'thread.calls.given++'],
   [
@@ -86,6 +86,12 @@ test.each([
     'no failure',
     'this.#argument = this.#provenArgument;',
     'this.#provenArgument = this.#argument;',
+  ],
+  [
+    'a failed renewal returns to the first argument',
+    'argument',
+    'this.#provenArgument = this.#argument;',
+    '',
   ],
   ['the peak never falls', 'shrinking', 'this.#peak = 0;', ''],
 ])('the model notices that %s', async (_, rule, text, replacement) => {

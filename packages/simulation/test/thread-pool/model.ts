@@ -18,6 +18,8 @@ interface Renewal {
   /** How many calls had been made. */
   readonly calls: number;
   readonly old: ReadonlySet<unknown>;
+  readonly argument: unknown;
+  isRejected: boolean;
 }
 
 export interface Verdict {
@@ -153,7 +155,14 @@ class Play implements Verdict {
     const stage = this.#stage;
     const argument = this.#random.chance(0.25) ? 'bad' : this.#renewals.length + 1;
     const old = [...stage.process.nodes.values()];
-    const count = this.#renewals.push({ atMs: stage.nowMs, calls: this.#calls.length, old: new Set(old) });
+    const renewal = {
+      atMs: stage.nowMs,
+      calls: this.#calls.length,
+      old: new Set(old),
+      argument,
+      isRejected: false,
+    };
+    const count = this.#renewals.push(renewal);
     const renewed = pool.renew({ argument }).then(
       () => {
         this.cases.add('renewed');
@@ -168,6 +177,7 @@ class Play implements Verdict {
       },
       ({ code }: CodedError) => {
         this.cases.add('renewal rejected');
+        renewal.isRejected = true;
         const mayFail = argument === 'bad' || this.#mayBreak || count < this.#renewals.length;
         const isExplained = code === 'ERR_STOPPED' ? this.#stoppedAtMs < Infinity : mayFail;
         this.#require('renew', isExplained, `it failed with ${code}`);
@@ -189,10 +199,22 @@ class Play implements Verdict {
     if (run !== undefined) {
       const before = this.#renewals.filter(({ calls, atMs }) => calls <= id || atMs + slackMs < run.atMs);
       this.#require('new thread', !before.some(({ old }) => old.has(run.life.thread)), shown);
+      // A renewal just before the run may have come after the call had left the queue.
+      const begun = this.#renewals.filter(({ atMs }) => atMs <= run.atMs).length;
+      const allowed = [this.#argumentAfter(before.length)];
+      for (let count = before.length + 1; count <= begun; count++) allowed.push(this.#argumentAfter(count));
+      const { argument } = run.life;
+      this.#require('argument', allowed.includes(argument), `${argument} instead of ${allowed}: ${shown}`);
       const limitMs = this.#options.runMsMax ?? Infinity;
       this.#require('runMsMax', endedAtMs <= run.atMs + limitMs + slackMs, shown);
     }
     if (!this.#mayEndWith(call)) this.#require(this.#hasFaults ? 'isolation' : 'no failure', false, shown);
+  }
+
+  /** The argument that applies after so many renewals. */
+  #argumentAfter(count: number): unknown {
+    return (this.#renewals.slice(0, count).findLast(({ isRejected }) => !isRejected) ?? this.#options)
+      .argument;
   }
 
   #mayEndWith({ deed, ms, error, mayLeave, isAfterStop, endedAtMs = Infinity }: Call): boolean {

@@ -63,6 +63,8 @@ export default async function judgeFile({
   } catch (error) {
     if (!hasCode(error, 'ERR_HISTORY_INVALID')) return { unreadable: messageOf(error) };
     const { details } = error as { readonly details: Malformed };
+    // An error of the encoding has no place.
+    if (details.line === undefined) return { unreadable: messageOf(error) };
     return { malformed: { unit: details.unit, line: details.line, reason: details.reason } };
   }
 }

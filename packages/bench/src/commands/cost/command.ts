@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { CodedError, optionInvalid } from '@quorate/core';
-import { eachOf } from '@quorate/core/internal';
+import { mapSettled } from '@quorate/core/internal';
 import { Option } from 'commander';
 import { algorithmName } from '../../conditions/algorithm-names.ts';
 import { comparedAlgorithmsOption } from '../../conditions/variants/spare-followers.ts';
@@ -150,7 +150,7 @@ async function countAll(
     (operation ?? (at === 0 ? operationNames : protocolOperations)).map((name) => ({ source, name })),
   );
   // Two run at a time, because each spends half of its time waiting.
-  const outcomes = await eachOf(plans, 2, async ({ source, name }, at) => {
+  const outcomes = await mapSettled(plans, 2, async ({ source, name }, at) => {
     onProgress(at / plans.length, `${algorithmName(source)}, ${name}`);
     let row = await countOnce(source, name);
     for (let attempts = 1; attempts < attemptsMax && isOver(row); attempts++)

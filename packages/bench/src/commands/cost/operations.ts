@@ -1,8 +1,8 @@
 /** The operations that `cost` counts. They run in waves, one after the other, so that every run forms the same batches. */
-import type { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import type { Cluster } from '@quorate/cluster';
 import { invariant } from '@quorate/core';
 import { Kv, Locks } from '@quorate/services';
+import { Database } from '@quorate/sql';
 import { preparedTexts } from '../../measurement/load/register-command.ts';
 
 /** @param at its position in the wave */

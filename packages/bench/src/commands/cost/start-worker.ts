@@ -1,6 +1,6 @@
 /** The process that counts the code which the README's cart loads until its first write. Its parent kills it afterwards. */
 import { type Debugger, Session } from 'node:inspector';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import { answerRequests } from '../../platform/called-process.ts';
 import { quietLog } from '../../platform/quiet-log.ts';

@@ -1,9 +1,11 @@
 /** `quorate-bench failover`: how long a cluster under load is without a leader, over many trials. */
 
+import { optionInvalid } from '@quorate/core';
 import { Option } from 'commander';
 import { algorithmName, quorumWarnings } from '../../conditions/algorithm-names.ts';
-import { latencyOption } from '../../conditions/latency/timing-options.ts';
-import { simulationNotes, simulationOptions } from '../../conditions/simulated.ts';
+import { linkNotes } from '../../conditions/latency/link-options.ts';
+import { hasPeerDownHints } from '../../conditions/machines.ts';
+import { simulationNotes } from '../../conditions/simulated.ts';
 import { variantNotes, variantsOption } from '../../conditions/variants/read-variant.ts';
 import { hasSpareFollowers } from '../../conditions/variants/spare-followers.ts';
 import { quorumOptionOf } from '../../conditions/variants/variant.ts';
@@ -22,7 +24,7 @@ import { defineMeasurement, diskAndExitNotes } from '../define-measurement.ts';
 import { failoversCsv } from './csv.ts';
 import { measureFailovers } from './measure-failovers.ts';
 import { failoverTable, whatDoesNotHold } from './result.ts';
-import { failoverKinds } from './trial.ts';
+import { failoverKinds, regionKind } from './trial.ts';
 
 interface FailoverFlags extends OutageFlags {
   readonly kind: string[];
@@ -33,8 +35,8 @@ interface FailoverFlags extends OutageFlags {
 const kindNames = failoverKinds.map(({ name }) => name);
 
 const notes = `
-The cluster runs under load, on real threads and a real disk. Each trial removes
-the leader at a random point in the heartbeat interval, and measures the time
+The cluster runs under load, by default on real threads. Each trial removes the
+leader at a random point in the heartbeat interval, and measures the time
 from requesting the fault to the first write acknowledged by a new leader. For a
 transfer, it measures the longest gap between two acknowledgements. The next
 trial starts when the old leader is back and all nodes have caught up.
@@ -45,6 +47,8 @@ minutes per algorithm on an idle machine, much of it spent restarting nodes.
 ${variantNotes}
 
 ${checkNotes}
+
+${linkNotes}
 
 ${simulationNotes}
 
@@ -61,8 +65,8 @@ export const failoverCommand = defineMeasurement({
     variantsOption(),
     option(
       '--kind <list>',
-      `how the leader is lost: ${kindNames.join(', ')}`,
-      list(oneOf(kindNames)),
+      `how the leader is lost: ${kindNames.join(', ')}, or with --round-trips its whole ${regionKind.name}`,
+      list(oneOf([...kindNames, regionKind.name])),
       kindNames.join(','),
     ),
     option('--trials <count>', 'trials per algorithm and kind', count(1, 100_000), '50'),
@@ -70,23 +74,20 @@ export const failoverCommand = defineMeasurement({
       '--no-hint',
       "do not notify the other nodes when the leader's thread exits, so that they must wait for a timeout",
     ),
-    latencyOption(),
-    ...simulationOptions(),
     ...outageOptions('64'),
   ],
-  async measure(flags: FailoverFlags, onProgress) {
+  async measure(flags: FailoverFlags, onProgress, command) {
     const { algorithm: algorithms, trials } = flags;
-    const peerDownHints = flags.hint && !flags.simulated;
-    const kinds = failoverKinds.filter(({ name }) => flags.kind.includes(name));
-    const options = { ...outageSettings(flags), algorithms, kinds, trials, peerDownHints };
+    const settings = await outageSettings(flags, command);
+    const peerDownHints = flags.hint && hasPeerDownHints(settings);
+    const kinds = [...failoverKinds, regionKind].filter(({ name }) => flags.kind.includes(name));
+    if (kinds.includes(regionKind) && settings.regions === undefined)
+      throw optionInvalid('--kind', regionKind.name, 'only with --round-trips');
+    const options = { ...settings, algorithms, kinds, trials, peerDownHints };
     const spareFollowers = algorithms.map((one) => hasSpareFollowers(one, options)).includes(true);
     for (const algorithm of algorithms) {
       requireQuorum({ ...options.layout, ...quorumOptionOf(algorithm) });
-      requireLease({
-        algorithm,
-        consistency: steadyLoad.consistency,
-        ...(options.simulated && { simulated: options.simulated }),
-      });
+      requireLease({ ...settings, algorithm, consistency: steadyLoad.consistency });
     }
     const failovers = await measureFailovers(options, onProgress);
     return {
@@ -95,16 +96,14 @@ export const failoverCommand = defineMeasurement({
       failovers,
     };
   },
-  tables({ conditions, failovers }, { workload, algorithm }) {
-    const { electionTimeoutMs, heartbeatMs, peerDownHints } = conditions;
-    const times = [`election timeout ${electionTimeoutMs.join('-')} ms`, `heartbeat ${heartbeatMs} ms`];
-    const notices = peerDownHints ? 'peer-down notices' : 'no peer-down notices';
+  tables({ conditions, failovers }, { algorithm }) {
+    const notices = conditions.peerDownHints ? 'peer-down notices' : 'no peer-down notices';
     const spare = conditions.spareFollowers ? ['spare followers'] : [];
     const warnings = algorithm.flatMap((one) =>
       quorumWarnings(one).map((line) => `${algorithmName(one)}: ${line}`),
     );
     return [
-      showConditions(conditions, workload, ...times, notices, ...spare),
+      showConditions(conditions, failovers[0]?.workload, notices, ...spare),
       failoverTable(failovers),
       ...warnings,
     ];

@@ -6,7 +6,7 @@
  * not count: replies that the old leader had sent before the strike still arrive, and would make every failover look
  * instant. A node tells that it leads before it commits anything, so no reply of a new leader is missed.
  */
-import type { ClusterEvents, ClusterStatus } from '@quorate/consensus';
+import type { ClusterEvents, ClusterStatus } from '@quorate/cluster';
 import { type Clock, CodedError, invariant, type Random } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import {
@@ -16,6 +16,7 @@ import {
   type Scene,
   type Struck,
 } from '../../conditions/faults/faults.ts';
+import { regionLoss } from '../../conditions/faults/region-loss.ts';
 import { awaitWhole, leaderOfWhole } from '../../measurement/wholeness.ts';
 import type { LoadedCluster } from '../../runner/outage/audited-load.ts';
 import type { FailoverMeasure, FailoverTrial } from './result.ts';
@@ -37,6 +38,9 @@ export const failoverKinds: readonly FailoverKind[] = [
   { name: 'partition', measure: 'first-ack', strike: partition.strike },
   { name: 'transfer', measure: 'longest-gap', strike: transfer },
 ];
+
+/** It needs regions, and so is not among the kinds that run by default. */
+export const regionKind: FailoverKind = { name: 'region', measure: 'first-ack', strike: regionLoss.strike };
 
 /** Transfers leadership to a random follower, as an operator does before a restart. */
 async function transfer({ leader, followers, random, transferLeadership }: FailoverScene): Promise<Struck> {
@@ -77,6 +81,7 @@ export async function runTrial(
   try {
     const striking = kind.strike({
       faults: cluster.faults,
+      regions: cluster.regions,
       transferLeadership: (to) => group.transferLeadership(to),
       leader,
       followers,

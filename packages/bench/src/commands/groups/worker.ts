@@ -4,7 +4,7 @@
  */
 
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { systemClock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { distinctTexts } from '../../measurement/load/register-command.ts';

@@ -1,5 +1,5 @@
 /** A closed loop of writes that only counts them. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { systemClock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { distinctTexts } from '../../measurement/load/register-command.ts';

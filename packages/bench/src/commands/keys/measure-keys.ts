@@ -1,7 +1,7 @@
 /** Measures expiring keys, increments and pages on one cluster of three nodes, each beside what it is compared with. */
 
 import { setTimeout } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { invariant } from '@quorate/core';
 import { Kv } from '@quorate/services';
 import { median } from '../../measurement/samples.ts';

@@ -1,5 +1,5 @@
 /** Measures writes and a catch-up in a cluster of three processes whose links are slow. The client's links are not. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError, invariant, systemClock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { measureDiskSync } from '../../measurement/disk-sync.ts';

@@ -87,7 +87,7 @@ The workload waiting-jobs needs the same. It runs 1,000 tasks at once that each
 wait for a second, and also shows how much memory they add.
 
 The workload workflows runs three empty steps on one node, whatever --peer and
---algorithm say: on Quorate's log and its rows, with and without eager, on DBOS
+--algorithm say: on Quorate's log and its rows, with default options, on DBOS
 and on Restate. Further tables have steps with undos, and PostgreSQL behind a
 delay of 1 ms. It runs alone and with 64 in flight unless --clients is given.
 Each run has a new process, so give it a --warm-up of 10s. It needs:

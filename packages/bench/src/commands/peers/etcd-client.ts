@@ -1,6 +1,7 @@
 /** Calls to one member of etcd, through the client that Quorate's storage on etcd uses. */
-import { EtcdClient } from '@quorate/consensus/internal';
+
 import { CodedError, messageOf } from '@quorate/core';
+import { EtcdClient } from '@quorate/storage/stores/etcd/etcd-client';
 
 export type MemberClient = Pick<EtcdClient, 'call' | 'watch' | 'close'>;
 

@@ -1,6 +1,7 @@
 /** Keys in etcd, one request for each call. Reads are linearizable, as by default. */
-import { etcdEnums } from '@quorate/consensus/internal';
+
 import { CodedError } from '@quorate/core';
+import { etcdEnums } from '@quorate/storage/stores/etcd/etcd-api';
 import type { KvStore } from '../../workloads/kv.ts';
 import type { MemberClient } from './etcd-client.ts';
 

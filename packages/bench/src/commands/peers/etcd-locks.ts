@@ -5,8 +5,9 @@
  * As with `Locks`, one lease serves all locks, and a free lock costs one write to acquire and one to release.
  */
 import { EventEmitter, once } from 'node:events';
-import { endOf, etcdEnums, type KeyValue } from '@quorate/consensus/internal';
 import { CodedError } from '@quorate/core';
+import { etcdEnums, type KeyValue } from '@quorate/storage/stores/etcd/etcd-api';
+import { endOf } from '@quorate/storage/stores/store';
 import { unhurried } from '../../workloads/kind.ts';
 import { type LockService, leaseTtlMs } from '../../workloads/lock.ts';
 import type { MemberClient } from './etcd-client.ts';

@@ -1,5 +1,5 @@
 /** Quorate with `storage.etcd`: one instance in this process, on the same kind of cluster as the peer etcd. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { withStarted } from '../../platform/cleanup.ts';
 import { etcd, withEtcd } from './etcd.ts';
 import { type Peer, syncedByQuorum } from './peer.ts';

@@ -1,6 +1,6 @@
 /** Quorate among its peers. */
 
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Kv, Locks } from '@quorate/services';
 import { algorithmName } from '../../conditions/algorithm-names.ts';
 import { withStarted } from '../../platform/cleanup.ts';

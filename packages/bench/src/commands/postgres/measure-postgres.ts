@@ -1,6 +1,6 @@
 /** Measures durable actors in the log and in rows against one transaction for each call, on the same server. */
 import { randomInt } from 'node:crypto';
-import { Cluster, type PostgresOptions } from '@quorate/consensus';
+import { Cluster, type PostgresOptions } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { DurableActors } from '@quorate/services';
 import type * as Pg from 'pg';

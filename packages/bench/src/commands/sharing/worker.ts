@@ -1,5 +1,5 @@
 /** One process of an app on a shared directory. It does what its parent asks, one request at a time. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { systemClock } from '@quorate/core';
 import { type Lock, Locks } from '@quorate/services';
 import { distinctTexts } from '../../measurement/load/register-command.ts';

@@ -1,7 +1,8 @@
 /** `quorate-bench sim --machines` and `--lifecycle`: simulates seeds on the real hosts, and prints the results. */
-import { engineNames } from '@quorate/consensus/internal';
-import { eachOf, failureIn } from '@quorate/core/internal';
+
+import { failureIn, mapSettled } from '@quorate/core/internal';
 import type { MachinesResult } from '@quorate/simulation/internal';
+import { engineNames } from '@quorate/storage/stores/engines';
 import { algorithmName } from '../../conditions/algorithm-names.ts';
 import { print, wrappedCommand } from '../../platform/lines.ts';
 import { withProgress } from '../../platform/progress.ts';
@@ -77,7 +78,7 @@ async function simulateSeries<Result extends MachinesResult>(
   const results: Result[] = [];
   let isGivenUp = false;
   const outcomes = await withProgress(({ update, say }) =>
-    eachOf(seeds, threads, async (seed) => {
+    mapSettled(seeds, threads, async (seed) => {
       if (isGivenUp) return;
       const result: Result = await pool.run({ algorithm, seed, keepTrace }, { name: task });
       results.push(keepTrace ? result : { ...result, trace: '' });

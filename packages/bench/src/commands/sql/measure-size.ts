@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster } from '@quorate/cluster';
 import { newSecret } from '@quorate/core/internal';
+import { Database } from '@quorate/sql';
 import { median } from '../../measurement/samples.ts';
 import { type CalledProcess, withProcess } from '../../platform/called-process.ts';
 import { withStarted } from '../../platform/cleanup.ts';

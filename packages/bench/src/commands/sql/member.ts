@@ -1,8 +1,8 @@
 /** The process of one member of the large database, which also makes the random writes. */
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
+import { Database } from '@quorate/sql';
 import { answerRequests } from '../../platform/called-process.ts';
 import { quietLog } from '../../platform/quiet-log.ts';
 

@@ -1,5 +1,5 @@
 /** The same state machine as `rows-in-map.ts`, in SQLite. */
-import { defineSqlMachine } from '@quorate/consensus/sql';
+import { defineSqlMachine } from '@quorate/sql';
 import { type RowsCommand, rowsOf } from './rows-in-map.ts';
 
 export default defineSqlMachine<RowsCommand, number, void, unknown>(

@@ -1,7 +1,7 @@
 /** Three nodes and their client in a process of their own, so that its CPU time is theirs alone. */
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { answerRequests } from '../../platform/called-process.ts';
 import { quietLog } from '../../platform/quiet-log.ts';
 import type machine from './rows-in-map.ts';

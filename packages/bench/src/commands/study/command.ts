@@ -1,6 +1,7 @@
 /** `quorate-bench study`: measures Raft against Multi-Paxos, or repeats published experiments. */
 import { join } from 'node:path';
 import { Command } from 'commander';
+import { disturbanceOptions, type LinkFlags, linksOf } from '../../conditions/latency/link-options.ts';
 import { describeContext } from '../../measurement/machine.ts';
 import type { BenchResult } from '../../measurement/result.ts';
 import { simulatedNote } from '../../measurement/settings-text.ts';
@@ -22,7 +23,7 @@ import { chartNames, studyCharts, studyComparison, studyTables } from './finding
 import { papersPage, papersText } from './papers/presentation.ts';
 import { papers, repeatPapers } from './papers/repeat-papers.ts';
 
-interface StudyFlags {
+interface StudyFlags extends Pick<LinkFlags, 'jitter' | 'loss'> {
   readonly paper?: readonly string[];
   readonly out: string;
   readonly repeat?: number;
@@ -38,7 +39,8 @@ const paperNames = [...papers.map(({ name }) => name), 'all'];
 const notes = `
 The experiments are a steady load, a failover with and without a lagging
 follower, and five nodes in three regions with majority and flexible quorums.
-They take about four minutes, and need an otherwise idle machine.
+They take about four minutes, and need an otherwise idle machine. --jitter and
+--loss apply to the regions, and with --paper to every experiment.
 
 The folder gets four SVG charts, tables.md, report.html, runs.csv and
 result.json. Files with these names are replaced.
@@ -55,7 +57,9 @@ Exit code:
   2  invalid usage, or an error such as a full disk`;
 
 export function studyCommand(): Command {
-  return new Command('study')
+  const command = new Command('study');
+  for (const one of disturbanceOptions()) command.addOption(one);
+  return command
     .description('Measure Raft against Multi-Paxos, or repeat published experiments.')
     .addOption(option('--paper <list>', `papers to test: ${paperNames.join(', ')}`, list(oneOf(paperNames))))
     .option('--out <folder>', 'write the charts, tables and results to this folder', 'study')
@@ -81,7 +85,7 @@ async function study(flags: StudyFlags): Promise<void> {
   const { json, report } = prepareFolder(flags, [tables, csv, ...chartNames.map((name) => join(out, name))]);
 
   const context = { ...describeContext(process.argv.slice(2)), seed };
-  const series = planSeries(experimentOptions(seed, quick), repeat);
+  const series = planSeries(experimentOptions(seed, quick, linksOf(flags)), repeat);
   const keepUnfinished = (measured: Measured): void =>
     writeJsonFile(json, { ...context, ...measured, incomplete: true } satisfies BenchResult);
   const result: BenchResult = { ...context, ...(await measureWithBar(series, keepUnfinished)) };
@@ -104,7 +108,9 @@ async function studyPapers(flags: StudyFlags, names: readonly string[]): Promise
   const { json, report } = prepareFolder(flags, chosen.map(chartPath));
 
   const context = { ...describeContext(process.argv.slice(2)), seed, note: simulatedNote };
-  const result = await withProgress((progress) => repeatPapers(chosen, { seed, repeats }, progress));
+  const result = await withProgress((progress) =>
+    repeatPapers(chosen, { seed, repeats, links: linksOf(flags) }, progress),
+  );
   writeJsonFile(json, { ...context, ...result });
   writeTextFile(report, papersPage(result.papers, result.failures));
   for (const paper of result.papers)

@@ -1,6 +1,7 @@
 /** The experiments of `study`, as options of `run`. */
 
 import { laggingKill, leaderKill } from '../../conditions/faults/faults.ts';
+import type { Links } from '../../measurement/result.ts';
 import type { FigureName } from '../../output/compare/comparison.ts';
 import type { StoredRun } from '../../output/compare/read-result.ts';
 import type { RunOptions } from '../../runner/run/plan.ts';
@@ -42,7 +43,7 @@ const experiments: Readonly<Record<string, Partial<RunOptions>>> = {
 };
 
 /** @param isQuick makes the runs too short to measure anything well */
-export function experimentOptions(seed: number, isQuick: boolean): RunOptions[] {
+export function experimentOptions(seed: number, isQuick: boolean, links: Links = {}): RunOptions[] {
   return Object.entries(experiments).map(([experiment, changes]) => ({
     algorithms: ['raft', 'multi-paxos'],
     nodes: 3,
@@ -63,6 +64,7 @@ export function experimentOptions(seed: number, isQuick: boolean): RunOptions[] 
     limit: false,
     seed,
     swept: { experiment },
+    ...(changes.linkDelayMs !== undefined && links),
     ...changes,
     ...(isQuick && { warmUpMs: 0, durationMs: 500, ratePerSecond: changes.ratePerSecond && 200 }),
   }));

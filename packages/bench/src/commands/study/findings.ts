@@ -6,6 +6,7 @@ import type { LineChart } from '../../output/charts/line-chart.ts';
 import { RunCharts } from '../../output/charts/run-charts.ts';
 import { type ComparedPair, type Comparison, compareResults } from '../../output/compare/comparison.ts';
 import { showMachine } from '../../output/figures.ts';
+import { runsWithTimeouts, setupLines } from '../../output/setup.ts';
 import { figureNames, showChange, showFigure } from '../../output/terminal/comparison-text.ts';
 import { absent, showCount, showMs } from '../../platform/numbers.ts';
 import { experimentOf, isStudied } from './experiments.ts';
@@ -63,29 +64,30 @@ export const chartNames = [
   'flexible-quorums.svg',
 ] as const;
 
-export function studyCharts({ runs: all }: BenchResult): Record<(typeof chartNames)[number], string> {
+export function studyCharts(result: BenchResult): Record<(typeof chartNames)[number], string> {
   // An accept quorum of three of five nodes is the default, so that run is drawn as plain Multi-Paxos.
-  const runs = all.map((run) => (run.acceptQuorum === 3 ? { ...run, acceptQuorum: undefined } : run));
+  const runs = runsWithTimeouts(result).map((run) =>
+    run.acceptQuorum === 3 ? { ...run, acceptQuorum: undefined } : run,
+  );
   const charts = new RunCharts(runs);
   const of = (experiment: string): RunResult[] => runs.filter((run) => experimentOf(run) === experiment);
   const withMajority = of('regions').filter(({ acceptQuorum }) => acceptQuorum === undefined);
-  const file = (title: string, chart: LineChart): string => chartFile({ ...chart, title });
+  const file = (title: string, shown: RunResult[], chartOf: (shown: RunResult[]) => LineChart): string =>
+    chartFile({ ...chartOf(shown), title }, setupLines(shown, result.seed));
   return {
-    'steady-load.svg': file(
-      'Median latency with 1, 64 and 1,024 writes in flight',
-      charts.latencyAgainstLoad(of('steady'), 'p50'),
+    'steady-load.svg': file('Median latency with 1, 64 and 1,024 writes in flight', of('steady'), (shown) =>
+      charts.latencyAgainstLoad(shown, 'p50'),
     ),
     'lagging-follower.svg': file(
       'Throughput when the leader dies while a follower lags',
-      charts.throughputOverTime(of('lagging')),
+      of('lagging'),
+      (shown) => charts.throughputOverTime(shown),
     ),
-    'three-regions.svg': file(
-      'Latency of five nodes in three regions',
-      charts.latencyDistribution(withMajority),
+    'three-regions.svg': file('Latency of five nodes in three regions', withMajority, (shown) =>
+      charts.latencyDistribution(shown),
     ),
-    'flexible-quorums.svg': file(
-      'Latency when two of five nodes accept a write',
-      charts.latencyDistribution(of('regions')),
+    'flexible-quorums.svg': file('Latency when two of five nodes accept a write', of('regions'), (shown) =>
+      charts.latencyDistribution(shown),
     ),
   };
 }

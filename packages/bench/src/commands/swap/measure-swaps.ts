@@ -12,6 +12,7 @@ import type { OnProgress } from '../../platform/progress.ts';
 import {
   type LoadedCluster,
   type OutageSettings,
+  steadyAlgorithm,
   underAuditedLoad,
 } from '../../runner/outage/audited-load.ts';
 import type { Swap, SwapSeries } from './result.ts';
@@ -43,9 +44,10 @@ export async function measureSwaps(options: SwapOptions, onProgress: OnProgress)
           swaps.length / options.swaps,
           `to ${algorithmName(to)}: ${swaps.length} of ${options.swaps} swaps`,
         );
-        swaps.push(
-          await swapOnce(loaded, to, calmHeartbeats * heartbeatMs + random.next() * electionTimeoutMs[0]),
-        );
+        const calmMs = calmHeartbeats * heartbeatMs + random.next() * electionTimeoutMs[0];
+        const figures = await swapOnce(loaded, steadyAlgorithm(to, options), calmMs);
+        const from = swaps.at(-1)?.to ?? algorithmName(algorithms[0]);
+        swaps.push({ from, to: algorithmName(to), ...figures });
       }
       return undefined;
     } catch (error) {
@@ -74,12 +76,15 @@ export async function measureSwaps(options: SwapOptions, onProgress: OnProgress)
 }
 
 /** @throws CodedError what the change of the epoch throws; `ERR_NO_QUORUM` when the cluster is not whole in time */
-async function swapOnce({ group, acks, clock }: LoadedCluster, to: string, calmMs: number): Promise<Swap> {
+async function swapOnce(
+  { group, acks, clock }: LoadedCluster,
+  to: string,
+  calmMs: number,
+): Promise<Omit<Swap, 'from' | 'to'>> {
   await awaitWhole(group, { clock, withinMs: swapMsMax });
   acks.openWindow();
   await pause(clock, calmMs);
   const calmGapMs = acks.closeWindow(clock.nowMs());
-  const from = algorithmName(group.status().algorithm);
   const orderedMs = clock.nowMs();
   acks.openWindow();
   const epoch = await group.reconfigure({ algorithm: to }, { timeoutMs: swapMsMax });
@@ -89,8 +94,6 @@ async function swapOnce({ group, acks, clock }: LoadedCluster, to: string, calmM
   const stallMs = acks.closeWindow(clock.nowMs());
   await awaitWhole(group, { clock, withinMs: swapMsMax });
   return {
-    from,
-    to: algorithmName(to),
     epoch,
     calmGapMs,
     stallMs,

@@ -11,6 +11,7 @@ import { wordsOf } from '../../platform/words.ts';
 import { variantName } from '../variants/variant-query.ts';
 import { faultIn, isModulePath } from './fault-module.ts';
 import { chained, constrainedElection, quorumLoss } from './partial-connectivity.ts';
+import { isRegionLoss, readRegionLoss, regionLoss } from './region-loss.ts';
 import type { Fault, Scene, Struck } from './scene.ts';
 import { readSlowFault, slowKindOf, slowKinds } from './slow-faults.ts';
 
@@ -45,7 +46,8 @@ async function killNode(node: string, { faults, isDurable }: Scene): Promise<Str
 
 export const partition: Fault = {
   name: 'partition',
-  sentence: 'isolates the leader in a minority while clients can reach both sides, and later heals the links',
+  sentence:
+    'isolates the leader in a minority while the default client reaches both sides, and later heals the links',
   nodesMin: 2,
   isKill: false,
   async strike({ faults, leader, followers, members = followers }) {
@@ -116,6 +118,7 @@ const faults: readonly Fault[] = [
   quorumLoss,
   constrainedElection,
   chained,
+  regionLoss,
 ];
 
 /** What `--faults` takes for a run without any. */
@@ -153,6 +156,7 @@ export function readFaults(text: string): readonly Fault[] {
 function readFault(text: string): Fault {
   const slow = slowKindOf(text);
   if (slow !== undefined) return readSlowFault(option, text, slow);
+  if (isRegionLoss(text)) return readRegionLoss(text);
   if (isModulePath(text)) return faultIn(text);
   const fault = faults.find(({ name }) => name === text.split(':')[0]);
   if (fault === undefined) throw optionInvalid(option, text, `${names.join(', ')}, or the path of a module`);

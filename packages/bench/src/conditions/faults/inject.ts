@@ -2,7 +2,7 @@
  * Strikes a running cluster with faults: plans when, carries them out, and records what was hit.
  */
 
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { type Clock, optionInvalid, type Random } from '@quorate/core';
 import type { PeriodMeter } from '../../measurement/load-meter.ts';
 import type { StruckFault } from '../../measurement/result.ts';
@@ -74,7 +74,7 @@ function beginsAtMs({ fault, strikeAtMs, lastsMs }: ScheduledFault): number {
 const leaderPollMs = 5;
 
 export interface Injection {
-  readonly cluster: Pick<Cluster, 'status'> & Pick<Scene, 'faults' | 'processes'>;
+  readonly cluster: Pick<Cluster, 'status'> & Pick<Scene, 'faults' | 'processes' | 'regions'>;
   /** All members of the cluster, if `status` is that of a group on some of them. */
   readonly members?: () => readonly string[];
   readonly schedule: readonly ScheduledFault[];
@@ -101,10 +101,23 @@ export async function injectFaults(injection: Injection): Promise<StruckFault[]>
     injection.meter?.endCalm(clock.nowMs());
     await injection.beforeFault?.();
     const nodes = await nodesUnderLeader(cluster, clock, signal);
-    const { faults, processes } = cluster;
+    const { faults, processes, regions } = cluster;
     const currentLeader = (): string | undefined => cluster.status().leader;
     const members = injection.members?.();
-    return nodes && { faults, processes, isDurable, random, clock, signal, currentLeader, members, ...nodes };
+    return (
+      nodes && {
+        faults,
+        processes,
+        regions,
+        isDurable,
+        random,
+        clock,
+        signal,
+        currentLeader,
+        members,
+        ...nodes,
+      }
+    );
   };
   for (const scheduled of schedule) {
     const { fault, strikeAtMs, lastsMs } = scheduled;
@@ -113,6 +126,7 @@ export async function injectFaults(injection: Injection): Promise<StruckFault[]>
     const scene = await sceneAt(strikeAtMs);
     if (scene === undefined) break;
     const atMs = elapsedMs();
+    const band = injection.meter?.beginBand(clock.nowMs());
     const { target, mend } = await fault.strike(scene);
     const inEffectAtMs = elapsedMs();
     const period = injection.meter?.beginPeriod(clock.nowMs());
@@ -121,6 +135,7 @@ export async function injectFaults(injection: Injection): Promise<StruckFault[]>
     if (isMended) {
       period?.end(clock.nowMs());
       await mend();
+      band?.end(clock.nowMs());
     }
     struck.push({ kind: fault.name, target, atMs, inEffectAtMs, healedAtMs: isMended ? elapsedMs() : null });
   }

@@ -1,5 +1,6 @@
-/** Reads `--latency`: one delay, or a matrix of delays that is given inline or in a file. */
-import { CodedError, optionInvalid } from '@quorate/core';
+/** Reads `--latency` and `--round-trips`, whose matrices are given inline or in a file. */
+import { CodedError, optionInvalid, printable } from '@quorate/core';
+import { millisecondsIn } from '@quorate/core/internal';
 import type { LinkDelay } from '../../measurement/result.ts';
 import { readTextFile } from '../../platform/text-file.ts';
 
@@ -13,6 +14,12 @@ interface Row {
   readonly cells: readonly string[];
 }
 
+export interface NamedMatrix {
+  /** Empty if the matrix names neither its rows nor its columns. */
+  readonly names: readonly string[];
+  readonly matrix: number[][];
+}
+
 type Invalid = (why: string) => CodedError;
 
 /** @throws CodedError `ERR_OPTION_INVALID` */
@@ -24,12 +31,32 @@ export function readLatency(option: string, text: string): LinkDelay {
     if (delayMs === undefined) throw optionInvalid(option, text, allowed);
     return delayMs;
   }
+  const { matrix, names } = readMatrix(option, text, { allowed, of: 'nodes' });
+  return inNodeOrder(matrix, names);
+}
+
+/** The diagonal is the round trip within a region. @throws CodedError `ERR_OPTION_INVALID` */
+export function readRoundTrips(option: string, text: string): NamedMatrix {
+  const allowed = 'a matrix with a name for each region, such as "east,1,60;west,60,1", or a file with one';
+  const { matrix, names } = readMatrix(option, text, { allowed, of: 'regions' });
+  if (new Set(names.map((name) => name.toLowerCase())).size !== matrix.length)
+    throw optionInvalid(option, text, allowed);
+  return { matrix, names: names.map((name) => printable(name)) };
+}
+
+type Places = 'nodes' | 'regions';
+
+function readMatrix(
+  option: string,
+  text: string,
+  { allowed, of }: { readonly allowed: string; readonly of: Places },
+): NamedMatrix {
   const invalid: Invalid = (why) =>
     new CodedError('ERR_OPTION_INVALID', `option ${option}: ${JSON.stringify(text)} ${why}`, { option });
   if (text.includes(';') || /^[\d.]+(ms)?[, ]+\d/.test(text))
-    return matrixOf(rowsOf(text.split(';'), 'row'), invalid);
+    return matrixOf(rowsOf(text.split(';'), 'row'), of, invalid);
   const content = readTextFile(text, fileBytesMax, (why) => invalid(`${why}; allowed: ${allowed}`));
-  return matrixOf(rowsOf(content.split(/\r\n|\r|\n/), 'line'), invalid);
+  return matrixOf(rowsOf(content.split(/\r\n|\r|\n/), 'line'), of, invalid);
 }
 
 /** Leaves out comments, and what a spreadsheet puts around a table: a `sep=` line, and empty rows and columns. */
@@ -57,7 +84,7 @@ function cellsOf(line: string): string[] {
 }
 
 /** A matrix may have names above its columns, before its rows, or both. */
-function matrixOf(rows: readonly Row[], invalid: Invalid): number[][] {
+function matrixOf(rows: readonly Row[], of: Places, invalid: Invalid): NamedMatrix {
   requireOnlyTable(rows, invalid);
   const [first] = rows;
   const hasHeader = first?.cells.every((cell) => cell === '' || isName(cell)) ?? false;
@@ -65,7 +92,7 @@ function matrixOf(rows: readonly Row[], invalid: Invalid): number[][] {
   const size = body.length;
   if (size < 2 || size > nodesMax) {
     const found = `has ${size} ${size === 1 ? 'row' : 'rows'} of delays`;
-    throw invalid(`${found}; a matrix needs one for each of 2 to ${nodesMax} nodes`);
+    throw invalid(`${found}; a matrix needs one for each of 2 to ${nodesMax} ${of}`);
   }
   const hasNames = body.every(({ cells: [cell = ''] }) => isName(cell));
   const matrix = body.map(({ place, cells }, from) => {
@@ -78,7 +105,8 @@ function matrixOf(rows: readonly Row[], invalid: Invalid): number[][] {
       const delayMs = from === to && isBlank(cell) ? 0 : delayIn(cell);
       const found = `has ${JSON.stringify(cell)} in ${place}, column ${to + (hasNames ? 2 : 1)}`;
       if (delayMs === undefined) throw invalid(`${found}; allowed: milliseconds from 0 to ${delayMsMax}`);
-      if (from === to && delayMs > 0) throw invalid(`${found}; the delay from a node to itself must be 0`);
+      if (of === 'nodes' && from === to && delayMs > 0)
+        throw invalid(`${found}; the delay from a node to itself must be 0`);
       return delayMs;
     });
   });
@@ -86,7 +114,7 @@ function matrixOf(rows: readonly Row[], invalid: Invalid): number[][] {
   const rowNames = hasNames ? body.map(({ cells: [name = ''] }) => name) : undefined;
   if (columnNames !== undefined && rowNames !== undefined && !areSameNames(columnNames, rowNames))
     throw invalid(`names its columns ${columnNames.join(', ')}, but its rows ${rowNames.join(', ')}`);
-  return inNodeOrder(matrix, rowNames ?? columnNames ?? []);
+  return { matrix, names: rowNames ?? columnNames ?? [] };
 }
 
 /** A title or a row of totals changes the number of rows, for which a correct row would otherwise be blamed. */
@@ -128,9 +156,17 @@ function inNodeOrder(matrix: number[][], names: readonly string[]): number[][] {
 const isName = (cell: string): boolean => /^\p{L}/u.test(cell);
 const isBlank = (cell: string): boolean => /^[-–]?$/.test(cell);
 
+/** @throws CodedError `ERR_OPTION_INVALID` */
+export function readDelay(option: string, text: string): number {
+  const delayMs = text.endsWith('s') || text === '0' ? delayIn(text) : undefined;
+  if (delayMs === undefined) throw optionInvalid(option, text, 'a duration from 0ms to 1s, such as 0.5ms');
+  return delayMs;
+}
+
 /** A comma can be a decimal sign, but `1,000` is ambiguous and is not read. */
-export function delayIn(text: string): number | undefined {
-  const [, amount, unit] = /^(\d+(?:\.\d+|,\d\d?)?|\.\d+)\s*(ms|s)?$/.exec(text) ?? [];
-  const delayMs = Number(amount?.replace(',', '.')) * (unit === 's' ? 1_000 : 1);
+function delayIn(text: string): number | undefined {
+  const [, amount, unit = 'ms'] = /^(\d+(?:\.\d+|,\d\d?)?|\.\d+)\s*(ms|s)?$/.exec(text) ?? [];
+  if (amount === undefined) return undefined;
+  const delayMs = millisecondsIn(`0${amount.replace(',', '.')}${unit}`);
   return delayMs <= delayMsMax ? delayMs : undefined;
 }

@@ -1,7 +1,7 @@
 /**
  * What a load asks of a cluster, one operation after the other. The loops decide when, the workload what.
  */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { hasCode } from '@quorate/core';
 
 /** How an operation ended. `failed`: it did not happen. `unknown`: it may have happened, or still happen. */

@@ -7,6 +7,10 @@ export interface Axis {
   /** From 0 at the origin to 1 at the far end. */
   readonly placeOf: (value: number) => number;
   readonly ticks: readonly { readonly value: number; readonly label: string }[];
+  /** Whether every other label stands in a second row. */
+  readonly isStaggered?: boolean;
+  /** What the labels stand for, if they are abbreviated. */
+  readonly key?: string;
 }
 
 /** Few enough for their labels to fit on a phone. */
@@ -32,26 +36,55 @@ const measuredShare = 0.86;
 
 /** Latencies that fall among failed operations get a tick of their own, above all others. */
 export function latencyAxis(title: string, values: readonly number[]): Axis {
-  const measured = logAxis(
-    title,
-    values.filter((ms) => ms !== failedMs),
-  );
+  return withLevelForInfinity(values, failed, (finite) => logAxis(title, finite));
+}
+
+export function withLevelForInfinity(
+  values: readonly number[],
+  label: string,
+  axisOf: (finite: readonly number[]) => Axis,
+): Axis {
+  const measured = axisOf(values.filter((ms) => ms !== failedMs));
   if (!values.includes(failedMs)) return measured;
   return {
-    title,
+    title: measured.title,
     placeOf: (ms) => (ms === failedMs ? 0.97 : measuredShare * measured.placeOf(ms)),
-    ticks: [...measured.ticks, { value: failedMs, label: failed }],
+    ticks: [...measured.ticks, { value: failedMs, label }],
+  };
+}
+
+/** The characters that fit side by side below a chart on a phone. */
+const labelCharactersMax = 42;
+
+/**
+ * Evenly spaced places for values such as `150-300`, which are numbered from 0. Crowded labels alternate between two
+ * rows. If that is not enough, they are replaced by numbers, which the `key` explains.
+ */
+export function categoryAxis(title: string, labels: readonly string[]): Axis {
+  const rows = (labels.length * (Math.max(...labels.map(({ length }) => length)) + 1)) / labelCharactersMax;
+  const isNumbered = rows > 2;
+  const every = isNumbered ? Math.ceil(labels.length / (2 * ticksMax)) : 1;
+  return {
+    title,
+    placeOf: (value) => (value + 0.5) / labels.length,
+    ticks: labels
+      .map((label, value) => ({ value, label: isNumbered ? String(value + 1) : label }))
+      .filter(({ value }) => value % every === 0),
+    isStaggered: rows > 1 && !isNumbered,
+    ...(isNumbered && { key: labels.map((label, at) => `${at + 1}: ${label}`).join(' · ') }),
   };
 }
 
 /** Spans at least a factor of four, so that a difference of a few percent does not look large. */
 export function logAxis(title: string, values: readonly number[]): Axis {
-  const logs = values.length === 0 ? [0] : values.map(Math.log10);
+  const positive = values.filter((value) => value > 0);
+  const logs = positive.length === 0 ? [0] : positive.map(Math.log10);
   const [least, most] = [Math.min(...logs), Math.max(...logs)];
   const margin = Math.max((most - least) * 0.06, (Math.log10(4) - (most - least)) / 2);
   const [low, high] = [least - margin, most + margin];
   const decades = Array.from({ length: Math.ceil(high - low) + 1 }, (_, at) => 10 ** (Math.floor(low) + at));
-  const placeOf = (value: number): number => (Math.log10(value) - low) / (high - low);
+  // A simulated read can take no time at all, and is then drawn on the lower edge.
+  const placeOf = (value: number): number => (value > 0 ? (Math.log10(value) - low) / (high - low) : 0);
   const ticksOf = (factors: readonly number[]): number[] =>
     decades
       .flatMap((decade) => factors.map((factor) => factor * decade))

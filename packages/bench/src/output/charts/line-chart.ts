@@ -12,6 +12,10 @@ export interface Line {
   /** Chooses the color, the dashes and the marker. */
   readonly style: number;
   readonly points: readonly Point[];
+  /** The indexes of the points that are not joined to the one before, because nothing was measured in between. */
+  readonly breaks?: readonly number[];
+  /** The lowest and the highest sample behind a point. */
+  readonly ranges?: readonly { readonly x: number; readonly min: number; readonly max: number }[];
 }
 
 export interface LineChart {
@@ -43,20 +47,34 @@ export function plotOf(chart: LineChart): Html {
   const { title, x, y, lines, events = [] } = chart;
   const left = (value: number): number => rounded(100 * x.placeOf(value));
   const top = (value: number): number => rounded(100 - 100 * y.placeOf(value));
-  const drawn = ({ style, points }: Line, at: number): Html => {
+  const drawn = ({ style, points, breaks = [], ranges = [] }: Line, at: number): Html => {
     const every = Math.ceil(points.length / markersMax);
     // Lines that coincide get their markers at different points, or the last would hide the others.
     const marked = points.filter((_, place) => place % every === Math.floor((at * every) / lines.length));
-    const path = points.map(([across, up]) => `${left(across)},${top(up)}`).join(' ');
-    return html`<g class="line line-${style % colors}"><svg viewBox="0 0 100 100" preserveAspectRatio="none"><polyline stroke-dasharray="${dashesOf(style)}" points="${path}"/></svg>${marked.map(([across, up]) => html`<svg x="${left(across)}%" y="${top(up)}%">${markerOf(style)}</svg>`)}</g>\n`;
+    const pieces = [0, ...breaks].map((from, piece) => {
+      const joined = points.slice(from, breaks[piece]).map(([across, up]): Point => [left(across), top(up)]);
+      const path = (breaks.length > 0 ? widened(joined) : joined).join(' ');
+      return html`<polyline stroke-dasharray="${dashesOf(style)}" points="${path}"/>`;
+    });
+    const whiskers = ranges.map(
+      ({ x: across, min, max }) =>
+        html`<polyline class="range" points="${left(across)},${top(min)} ${left(across)},${top(max)}"/>`,
+    );
+    return html`<g class="line line-${style % colors}"><svg viewBox="0 0 100 100" preserveAspectRatio="none">${whiskers}${pieces}</svg>${marked.map(([across, up]) => html`<svg x="${left(across)}%" y="${top(up)}%">${markerOf(style)}</svg>`)}</g>\n`;
   };
   return html`<svg class="plot" role="img" aria-label="${title}: ${lines.map(({ name }) => name).join('; ')}">
 ${events.map(({ x: from, until = from }) => html`<rect class="band" x="${left(from)}%" width="${rounded(left(until) - left(from))}%" height="100%"/>`)}
 ${y.ticks.map(({ value, label }) => html`<line x2="100%" y1="${top(value)}%" y2="${top(value)}%"/><text x="-8" y="${top(value)}%" dy="4" text-anchor="end">${label}</text>`)}
-${x.ticks.map(({ value, label }) => html`<line y2="100%" x1="${left(value)}%" x2="${left(value)}%"/><text x="${left(value)}%" y="100%" dy="18" text-anchor="middle">${label}</text>`)}
-<text x="-40" y="-12">${y.title}</text><text x="50%" y="100%" dy="36" text-anchor="middle">${x.title}</text>
+${x.ticks.map(({ value, label }, at) => html`<line y2="100%" x1="${left(value)}%" x2="${left(value)}%"/><text x="${left(value)}%" y="100%" dy="${x.isStaggered && at % 2 === 1 ? 32 : 18}" text-anchor="middle">${label}</text>`)}
+<text x="-40" y="-12">${y.title}</text><text x="50%" y="100%" dy="${x.isStaggered ? 48 : 36}" text-anchor="middle">${x.title}</text>
 ${events.map((event) => html`<line class="event" y1="-6" y2="100%" x1="${left(event.x)}%" x2="${left(event.x)}%"/><text class="event" x="${left(event.x)}%" y="-12" text-anchor="middle">${event.label}</text>`)}
 ${lines.map(drawn)}</svg>`;
+}
+
+/** A single point between two breaks would be invisible. */
+function widened(points: readonly Point[]): readonly Point[] {
+  if (points.length !== 1) return points;
+  return points.flatMap(([across, up]) => [-0.3, 0.3].map((by): Point => [rounded(across + by), up]));
 }
 
 function markerOf(style: number): Html {

@@ -6,7 +6,7 @@ import type { LatencyPercentile, RunResult } from '../../measurement/result.ts';
 import { groupedBy, median } from '../../measurement/samples.ts';
 import { medianOf, runMedians } from '../../runner/run/medians.ts';
 import { longestGapMs } from '../compare/comparison.ts';
-import { showAlgorithm } from '../figures.ts';
+import { type Kind, showAlgorithm } from '../figures.ts';
 import { latencyAxis, linearAxis, logAxis, percentileAxis } from './axis.ts';
 import type { Line, LineChart, Point } from './line-chart.ts';
 
@@ -37,12 +37,12 @@ export class RunCharts {
     };
   }
 
-  /** Shows the same repeats as {@link throughputOverTime}. */
-  latencyOverTime(runs: Runs): LineChart {
+  /** Shows the same repeats as {@link throughputOverTime}. Without a `kind`, it is the latency of all operations. */
+  latencyOverTime(runs: Runs, kind?: Kind): LineChart {
     const shown = groupedBy(runs, showAlgorithm).map(middleRepeat);
-    const lines = this.#lines(shown, ([run]) => medianLatenciesOf(run));
+    const lines = shown.map((run) => ({ ...this.#lookOf(run), ...medianLatenciesOf(run, kind) }));
     return {
-      title: 'Latency over time',
+      title: kind ? `Latency over time, ${kind}s` : 'Latency over time',
       ...timeOf(shown),
       y: latencyAxis('p50, ms', valuesOf(lines, 1)),
       lines,
@@ -61,50 +61,67 @@ export class RunCharts {
   }
 
   /** A point for each load, in rising order, at the throughput that the load reached. */
-  latencyAgainstLoad(runs: Runs, percentile: 'p50' | 'p99'): LineChart {
+  latencyAgainstLoad(runs: Runs, percentile: 'p50' | 'p99', kind?: Kind): LineChart {
+    const field = kind ? (`${kind}LatencyMs` as const) : 'latencyMs';
     const lines = this.#lines(runs, (ofAlgorithm) =>
       runMedians(ofAlgorithm)
         .sort(
           (one, other) =>
             (one.ratePerSecond ?? 0) - (other.ratePerSecond ?? 0) || one.clients - other.clients,
         )
-        .map((row): Point => [row.throughputPerSecond, latencyOf(row.latencyMs, percentile) ?? 0])
+        .map((row): Point => [row.throughputPerSecond, latencyOf(row[field], percentile) ?? 0])
         .filter(([rate, ms]) => rate > 0 && ms > 0),
     );
     const [x, y] = [
       logAxis('operations per second', valuesOf(lines, 0)),
       latencyAxis('ms, logarithmic', valuesOf(lines, 1)),
     ];
-    return { title: `Latency against load, ${percentile}`, x, y, lines };
+    return { title: `Latency against load, ${kind ? `${kind} ` : ''}${percentile}`, x, y, lines };
   }
 
   #lines(runs: Runs, pointsOf: (ofAlgorithm: readonly [RunResult, ...RunResult[]]) => Point[]): Line[] {
-    return groupedBy(runs, showAlgorithm).map((ofAlgorithm) => {
-      const name = showAlgorithm(ofAlgorithm[0]);
-      return { name, style: this.#names.indexOf(name), points: pointsOf(ofAlgorithm) };
-    });
+    return groupedBy(runs, showAlgorithm).map((ofAlgorithm) => ({
+      ...this.#lookOf(ofAlgorithm[0]),
+      points: pointsOf(ofAlgorithm),
+    }));
+  }
+
+  #lookOf(run: RunResult): Pick<Line, 'name' | 'style'> {
+    const name = showAlgorithm(run);
+    return { name, style: this.#names.indexOf(name) };
   }
 }
 
 /** The axis of time, with the faults. */
 function timeOf(runs: Runs): Pick<LineChart, 'x' | 'events'> {
+  const durations = runs.map(({ durationSeconds }) => durationSeconds);
+  // A restart can end after the load.
+  const onAxis = (moments: readonly number[]): number =>
+    Math.min(median(moments) / 1_000, Math.max(...durations));
   const events = (runs[0]?.faults ?? []).map((_, at, { length }) => ({
-    x: median(runs.flatMap(({ faults }) => faults[at]?.atMs ?? [])) / 1_000,
-    until:
-      median(runs.map(({ faults, durationSeconds }) => faults[at]?.healedAtMs ?? 1_000 * durationSeconds)) /
-      1_000,
+    x: onAxis(runs.flatMap(({ faults }) => faults[at]?.atMs ?? [])),
+    until: onAxis(
+      runs.map(({ faults, durationSeconds }) => faults[at]?.healedAtMs ?? 1_000 * durationSeconds),
+    ),
     label: length === 1 ? 'fault' : String(at + 1),
   }));
-  const durations = runs.map(({ durationSeconds }) => durationSeconds);
   return { x: linearAxis('seconds', durations, 1), events };
 }
 
-function medianLatenciesOf({ slices }: RunResult): Point[] {
+function medianLatenciesOf({ slices }: RunResult, kind: Kind | undefined): Pick<Line, 'points' | 'breaks'> {
   const size = Math.ceil(slices.length / pointsMax);
-  return slices.flatMap(({ atMs }, at): Point[] => {
-    const ms = at % size === 0 && medianOf(slices.slice(at, at + size), (slice) => latencyOf(slice, 'p50Ms'));
-    return ms ? [[atMs / 1_000, ms]] : [];
-  });
+  const points: Point[] = [];
+  const breaks: number[] = [];
+  let isBroken = false;
+  for (let at = 0; at < slices.length; at += size) {
+    const ms = medianOf(slices.slice(at, at + size), (slice) =>
+      latencyOf(kind ? slice[`${kind}s`] : slice, 'p50Ms'),
+    );
+    if (ms !== null && isBroken && points.length > 0) breaks.push(points.length);
+    if (ms !== null) points.push([(slices[at]?.atMs ?? 0) / 1_000, ms]);
+    isBroken = ms === null;
+  }
+  return { points, breaks };
 }
 
 function valuesOf(lines: readonly Line[], axis: 0 | 1): number[] {

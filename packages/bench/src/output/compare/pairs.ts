@@ -1,7 +1,8 @@
 /** Finds for the runs of one result those of another that had the same conditions. */
 import { CodedError } from '@quorate/core';
+import { millisecondsIn } from '@quorate/core/internal';
 import { groupedBy } from '../../measurement/samples.ts';
-import { millisecondsIn, showDuration } from '../../platform/options.ts';
+import { showDuration } from '../../platform/options.ts';
 import { workloadDefault } from '../../workloads/kinds.ts';
 import { timeDefaults } from '../../workloads/load-options.ts';
 import { showAlgorithm } from '../figures.ts';
@@ -80,7 +81,7 @@ function repeatsOf({ runs, commandLine }: StoredResult, parting: readonly Time[]
   const cas = Number(typed('cas') ?? 0);
   const timeOf = ({ swept }: StoredRun, name: Time): string | null =>
     parting.includes(name)
-      ? showDuration(millisecondsIn(swept?.[name] ?? typed(name) ?? timeDefaults[name]))
+      ? showDuration(Math.round(millisecondsIn(swept?.[name] ?? typed(name) ?? timeDefaults[name])))
       : null;
   const allOf = (run: StoredRun): Conditions => ({
     ...conditionsOf(run, cas),
@@ -105,6 +106,9 @@ function conditionsOf(run: StoredRun, cas: number): Conditions {
     latency: run.linkDelayMs
       ? `${Array.isArray(run.linkDelayMs) ? run.linkDelayMs.join(';') : run.linkDelayMs}ms`
       : null,
+    jitter: run.jitterMs ? `${run.jitterMs}ms` : null,
+    loss: run.loss || null,
+    regions: run.regions?.join('+') ?? null,
     simulated: run.simulated ? 'on' : null,
     sync: run.simulated ? `${run.simulated.syncMs}ms` : null,
     'election-timeout': run.swept?.['election-timeout'] ?? null,
@@ -120,6 +124,7 @@ function conditionsOf(run: StoredRun, cas: number): Conditions {
     rate: run.ratePerSecond ?? null,
     payload: run.payloadBytes,
     keys: run.keys ?? null,
+    zipf: run.zipf ?? null,
     reads: run.reads ?? null,
     cas: run.compareAndSets ?? cas,
     consistency: run.consistency ?? null,

@@ -1,5 +1,6 @@
 /** Reads what `run --json` has written, in any version, also after an editor or a shell has changed its encoding. */
 
+import { millisecondsIn } from '@quorate/core/internal';
 import type { BenchResult, RunResult } from '../../measurement/result.ts';
 import {
   amount,
@@ -12,7 +13,6 @@ import {
   refusal,
   text,
 } from '../../platform/json-file.ts';
-import { millisecondsIn } from '../../platform/options.ts';
 
 /** The fields that a comparison reads. */
 export type StoredRun = Pick<RunResult, keyof typeof runShape>;
@@ -49,6 +49,9 @@ const runShape = {
   simulated: optional(object({ syncMs: amount })),
   timeouts: optional(object({ electionTimeoutMs: list(amount), heartbeatMs: amount })),
   linkDelayMs: optional((value) => (Array.isArray(value) ? list(list(amount)) : amount)(value)),
+  jitterMs: figure,
+  loss: figure,
+  regions: optional(list(text)),
   cost: optional(object({ messages: amount, bytes: amount, syncs: figure })),
   shards: figure,
   replicas: figure,
@@ -59,6 +62,7 @@ const runShape = {
   clients: amount,
   clientsAt: optional(list(object({ at: text }))),
   keys: figure,
+  zipf: figure,
   reads: figure,
   compareAndSets: figure,
   consistency: optional(text),

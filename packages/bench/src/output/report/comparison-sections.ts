@@ -24,10 +24,14 @@ ${loads.map(({ load, overTime, distribution }) => row(load, [...(hasRivals ? ove
   });
 }
 
+export function legendOf(lines: LineChart['lines']): Html {
+  return html`<ul class="legend">${lines.map(({ name, style }) => html`<li>${sampleOf(style)}${name}</li>`)}</ul>`;
+}
+
 function row(about: string, charts: readonly LineChart[]): Html {
   const figure = (chart: LineChart): Html => html`<figure>
 <figcaption><span class="caption">${chart.title}</span></figcaption>
-<ul class="legend">${chart.lines.map(({ name, style }) => html`<li>${sampleOf(style)}${name}</li>`)}</ul>
+${legendOf(chart.lines)}
 <div class="plot-frame">${plotOf(chart)}</div>
 </figure>`;
   return html`<h3>${wholeWords(about)}</h3><div class="chart-row">${charts.map(figure)}</div>`;

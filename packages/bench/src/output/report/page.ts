@@ -12,19 +12,22 @@ import {
   survivorsNote,
   withFailedPercentiles,
 } from '../../measurement/earlier-results.ts';
-import type { BenchResult } from '../../measurement/result.ts';
+import type { BenchResult, RunResult } from '../../measurement/result.ts';
 import { showElection, simulatedNote } from '../../measurement/settings-text.ts';
 import { showBytes, showCount, showMs } from '../../platform/numbers.ts';
 import { writeTextFile } from '../../platform/result-file.ts';
 import { costBreakdowns, latencyBreakdowns } from '../breakdowns.ts';
 import { runNoise } from '../compare/noise.ts';
 import { showMachine } from '../figures.ts';
+import { runsWithTimeouts, setupLines } from '../setup.ts';
+import { sweepAnswer } from '../sweep-answer.ts';
+import { outageSection, sweepSection } from './answer-sections.ts';
 import { ownAsset } from './assets.ts';
 import { breakdownSection, comparisonSections, costSection } from './comparison-sections.ts';
 import { headlineOf } from './headline.ts';
 import { type Html, html, jsonForScript, trustedMarkup, wholeWords } from './html.ts';
 import { readingNotes } from './reading-notes.ts';
-import { limitSection, runSection, summaryTable, verdictBanner } from './sections.ts';
+import { limitSection, nameOf, runSection, summaryTable, verdictBanner } from './sections.ts';
 
 /** The paths are literal, so that file tracers find them. */
 const chartLibrary = {
@@ -47,7 +50,7 @@ function policyFor(scripts: readonly Html[]): string {
 
 /** Renders a result as an HTML page. The output is deterministic. */
 export function renderReport(result: BenchResult): string {
-  const runs = result.runs.map(withFailedPercentiles);
+  const runs = runsWithTimeouts(result).map(withFailedPercentiles);
   const scripts = [inlineScript(chartLibrary.script()), inlineScript(ownAsset('charts.js'))];
   const styles = trustedMarkup(
     `${chartLibrary.style()}\n${ownAsset('chart.css')}\n${ownAsset('report.css')}`,
@@ -74,14 +77,7 @@ export function renderReport(result: BenchResult): string {
 ${runs.some(({ simulated }) => simulated) ? html`<p class="notice">Measured in ${simulatedNote}.</p>` : []}
 ${result.runs.some(countsOnlySurvivors) ? html`<p class="notice">In this result, ${survivorsNote}.</p>` : []}
 ${verdictBanner(runs)}
-${summaryTable(runs)}
-${runNoise(runs).map((statement) => html`<p>${wholeWords(statement)}</p>`)}
-${latencyBreakdowns(runs).map(breakdownSection)}
-${comparisonSections(runs)}
-${costSection(runs)}
-${runs.map(runSection)}
-${costBreakdowns(runs).map(breakdownSection)}
-${limitSection(result.limits)}
+${figureSections(runs, result)}
 <noscript><p class="notice">The charts of single runs need JavaScript; every figure also stands in the tables.</p></noscript>
 ${readingNotes(runs)}
 ${provenance(result)}
@@ -92,6 +88,35 @@ ${scripts}
 </html>
 `;
   return page.text;
+}
+
+/** A sweep shows only its answer, and folds the rest. Repeats fold the sections of the single runs. */
+function figureSections(runs: readonly RunResult[], { limits, seed }: BenchResult): Html {
+  const answer = sweepAnswer(runs);
+  const summary = html`${outageSection(runs)}
+<h2>Throughput and latency</h2>
+${summaryTable(runs)}
+${runNoise(runs).map((statement) => html`<p>${wholeWords(statement)}</p>`)}
+${latencyBreakdowns(runs).map(breakdownSection)}`;
+  const charts = html`${comparisonSections(runs)}`;
+  const costsByPart = html`${costBreakdowns(runs).map(breakdownSection)}`;
+  const isFolded = answer !== undefined || runs.some(({ repeat }) => repeat !== undefined);
+  const eachRun = isFolded
+    ? folded('Each run', html`${runs.map((run, at) => folded(nameOf(run), runSection(run, at)))}`)
+    : runs.map(runSection);
+  if (answer === undefined)
+    return html`${summary}${charts}${costSection(runs)}${eachRun}${costsByPart}${limitSection(limits)}`;
+  return html`${sweepSection(answer, setupLines(runs, seed))}
+<h2>Details</h2>
+${folded('All figures', summary)}
+${folded('Charts for each value', charts)}
+${runs.some(({ cost }) => cost) ? folded('What an operation cost', html`${costSection(runs)}${costsByPart}`) : []}
+${eachRun}
+${limitSection(limits)}`;
+}
+
+function folded(title: string | readonly Html[], content: Html): Html {
+  return html`<details><summary>${title}</summary>${content}</details>\n`;
 }
 
 /** Makes `2026-11-20 22:42 UTC` of a moment in ISO 8601. */

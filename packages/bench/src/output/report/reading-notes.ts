@@ -45,7 +45,25 @@ least that fast.`,
   ],
   [
     ({ linkDelayMs }) => linkDelayMs !== undefined,
-    html`A link's <em>delay</em> applies in each direction between two nodes. Clients reach every node without one.`,
+    html`A link's <em>delay</em> applies in each direction between two nodes.`,
+  ],
+  [
+    ({ linkDelayMs, clientsAt }) => linkDelayMs !== undefined && clientsAt === undefined,
+    html`Without <code>--clients-at</code>, clients reach every node without a delay.`,
+  ],
+  [
+    ({ clientsAt }) => clientsAt !== undefined,
+    html`A client <em>at</em> a node has the links of that node: it reaches the others with their delays.`,
+  ],
+  [
+    ({ falseElections, swept }) =>
+      falseElections !== undefined && (falseElections > 0 || swept !== undefined),
+    html`A <em>false election</em> is one that was won while no fault lasted and the service had recovered.`,
+  ],
+  [
+    ({ faults }) => faults.some(({ affected }) => affected),
+    html`The row of a fault has every operation that was in flight within its band. One has <em>stalled</em> if it took
+over twice the p99 that its kind had before the first fault. Stalled operations and errors are summed over repeats.`,
   ],
   [
     ({ acceptQuorum }) => acceptQuorum !== undefined,

@@ -11,6 +11,7 @@ import {
   beforeFaultsName,
   findingsOf,
   isMixed,
+  isSplitOverTime,
   notesOfRun,
   showConditions,
   showLongestOutage,
@@ -164,12 +165,19 @@ ${delayTable(run)}
 <div class="chart" data-chart="throughput" data-run="${at}" role="img" aria-label="Throughput of ${name} over time"></div>
 </figure>
 <figure>
-<figcaption><span class="caption">Latency, <span class="key p50">p50</span> and <span class="key p99">p99</span></span><span class="readout" data-readout="latency" data-run="${at}"></span></figcaption>
-<div class="chart" data-chart="latency" data-run="${at}" role="img" aria-label="Latency of ${name} over time"></div>
+<figcaption><span class="caption">${latencyCaption(run)}</span><span class="readout" data-readout="latency" data-run="${at}"></span></figcaption>
+<div class="chart" data-chart="latency" data-run="${at}" data-split="${String(isSplitOverTime(run))}" role="img" aria-label="Latency of ${name} over time"></div>
 </figure>
 ${migrationFigure(run, at)}
 ${faultTable(run)}
 </section>`;
+}
+
+function latencyCaption(run: RunResult): Html {
+  if (!isSplitOverTime(run))
+    return html`Latency, <span class="key p50">p50</span> and <span class="key p99">p99</span>`;
+  const keys = splitLatencies.map(({ name }) => html` <span class="key ${name}">${name}</span>`);
+  return html`Latency:${keys}`;
 }
 
 /** The style sheet has so many colours for the nodes that were there before. */

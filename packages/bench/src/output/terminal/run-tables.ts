@@ -30,6 +30,8 @@ import {
   showVerdict,
   splitLatencies,
 } from '../figures.ts';
+import { showSpread } from '../spread.ts';
+import { errorsIn, type SweepAnswer, type SweepRow, showSweepMethod, spreadIn } from '../sweep-answer.ts';
 
 const latencyColumns: readonly Column<Pick<RunResult, 'latencyMs'>>[] = [
   figure('p50\nms', ({ latencyMs }) => showMs(latencyOf(latencyMs, 'p50'))),
@@ -151,6 +153,24 @@ export function summaryTable(runs: readonly RunResult[]): string {
     columns,
     runMedians(runs),
   );
+}
+
+/** A row for each value and algorithm. The range of the repeats stands below each median. */
+export function sweepTable(answer: SweepAnswer): string {
+  const { option, figures, rows } = answer;
+  const names = [
+    label<SweepRow>(option.replaceAll('-', '\n'), ({ value }) => stacked(value, /(?=[+:;])/)),
+    label<SweepRow>('algorithm', ({ name }) => stacked(name)),
+  ];
+  const columns = figures.map((one) =>
+    figure<SweepRow>(
+      one.unit === 'ok/s' ? one.unit : `${one.name} ${one.unit}`.trim().replace(' ', '\n'),
+      (row) => Object.values(showSpread(spreadIn(row, one), one.show)).join('\n'),
+    ),
+  );
+  const errors = figure<SweepRow>('errors\nin all', (row) => showCount(errorsIn(row)));
+  const hasErrors = rows.some((row) => errorsIn(row) > 0);
+  return `${renderTable(names, hasErrors ? [...columns, errors] : columns, rows)}\n${showSweepMethod(answer)}`;
 }
 
 /** What it cost the clients to record a history, if they did. */

@@ -7,15 +7,24 @@ import { wrapped } from '../../platform/lines.ts';
 import { runNoise } from '../compare/noise.ts';
 import { notesOfRun, showConditions, showLoad, showMachine, showRepeats } from '../figures.ts';
 import { headlineOf } from '../report/headline.ts';
+import { runsWithTimeouts, timeoutLines } from '../setup.ts';
+import { sweepAnswer } from '../sweep-answer.ts';
 import { overloadLines } from './overload-text.ts';
-import { limitTable, noteLines, runTable, summaryTable } from './run-tables.ts';
+import { limitTable, noteLines, runTable, summaryTable, sweepTable } from './run-tables.ts';
 
-export function resultText({ machine, runs, limits, seed }: BenchResult): string {
+export function resultText(result: BenchResult): string {
+  const { machine, limits, seed } = result;
+  const runs = runsWithTimeouts(result);
+  const answer = sweepAnswer(runs);
+  const timeouts = timeoutLines(runs);
   const isSeedSwept = runs.some(({ swept }) => swept?.['seed'] !== undefined);
   const lines = [
     isSeedSwept ? showMachine(machine) : `${showMachine(machine)}, seed ${seed}`,
     ...groupedBy(runs, ({ workload }) => String(workload)).map(sharedConditions),
     ...(runs.some((run) => run.simulated && run.swept?.['simulated']) ? [simulatedNote] : []),
+    // Timeouts that all runs share are among the conditions.
+    ...(timeouts.length > 1 ? timeouts : []),
+    ...(answer === undefined ? [] : [sweepTable(answer)]),
     ...showRepeats(runs),
     runTable(runs),
     ...overloadLines(runs),
@@ -25,19 +34,24 @@ export function resultText({ machine, runs, limits, seed }: BenchResult): string
   return wrapped(lines.join('\n'));
 }
 
-/** What `--summary` prints: the report's first sentence, one table, and any warnings. */
-export function summaryText({ runs, limits }: BenchResult): string {
+/** What `--summary` prints: the report's first sentence, one table, the timeouts and any warnings. */
+export function summaryText(result: BenchResult): string {
+  const runs = runsWithTimeouts(result);
+  const answer = sweepAnswer(runs);
   const repeats = runs.at(-1)?.repeat;
   const notes = noteLines(runs, notesOfRun);
   const lines = [
     headlineOf(runs).text,
-    summaryTable(runs),
-    ...(repeats === undefined ? [] : [`medians of ${repeats} repeats; an outage or a verdict is the worst`]),
+    answer === undefined ? summaryTable(runs) : sweepTable(answer),
+    ...(repeats === undefined || answer
+      ? []
+      : [`medians of ${repeats} repeats; an outage or a verdict is the worst`]),
+    ...timeoutLines(runs),
     ...overloadLines(runs),
     ...runNoise(runs),
     ...(runs.some(({ simulated }) => simulated) ? [simulatedNote] : []),
     ...(notes.length === 0 ? [] : ['notes:', ...notes]),
-    ...limitLines(limits),
+    ...limitLines(result.limits),
   ];
   return wrapped(lines.join('\n'));
 }

@@ -7,18 +7,25 @@
  */
 
 import { join } from 'node:path';
-import type { Cluster, ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import type { Clock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import type { Scene } from '../../conditions/faults/faults.ts';
-import { delayLinks } from '../../conditions/latency/delayed-links.ts';
+import {
+  delayLinks,
+  leadFromFirstNode,
+  regionsOf,
+  startingWithDelays,
+} from '../../conditions/latency/delayed-links.ts';
+import { algorithmToRun, type Deployment, handsOver, hasPeerDownHints } from '../../conditions/machines.ts';
 import { inSimulatedTime } from '../../conditions/simulated.ts';
 import { quorumOptionOf } from '../../conditions/variants/variant.ts';
 import type { AccountedLoad } from '../../measurement/account.ts';
 import { closedLoop, pacedReaders } from '../../measurement/load/loops.ts';
 import { warmUpMsDefault } from '../../measurement/measure-load.ts';
-import type { Layout, LinkDelay, Simulated } from '../../measurement/result.ts';
+import type { Layout } from '../../measurement/result.ts';
 import { withTemporaryDirectory } from '../../platform/cleanup.ts';
+import { type AppModules, commandsOf } from '../../workloads/app/app-modules.ts';
 import type { LoadedGroup, Migration, OpenWorkload } from '../../workloads/kind.ts';
 import { workloadDefault, workloadNamed } from '../../workloads/kinds.ts';
 import { shardGroup } from '../../workloads/store.ts';
@@ -46,13 +53,12 @@ export interface ClusterLayout extends Layout {
   readonly nodes: number;
 }
 
-export interface OutageSettings {
+export interface OutageSettings extends Deployment {
   readonly layout: ClusterLayout;
   readonly workload: string;
   readonly electionTimeoutMs: readonly [min: number, max: number];
   readonly heartbeatMs: number;
-  readonly linkDelayMs?: LinkDelay | undefined;
-  readonly simulated?: Simulated | undefined;
+  readonly app?: AppModules | undefined;
   /** Operations outstanding. */
   readonly outstanding: number;
   readonly seed: number;
@@ -62,12 +68,17 @@ export interface OutageSettings {
 
 /** What there is to work with while the load goes on. */
 export interface LoadedCluster {
-  readonly cluster: Pick<Cluster, 'on' | 'off'> & Pick<Scene, 'faults'>;
+  readonly cluster: Pick<Cluster, 'on' | 'off'> & Pick<Scene, 'faults' | 'regions'>;
   /** All members of the cluster, whether or not they are in the group. */
   readonly members?: readonly string[];
   readonly group: LoadedGroup;
   readonly acks: AckWatch;
   readonly clock: Clock;
+}
+
+/** What the cluster is given to run this algorithm under the steady load. */
+export function steadyAlgorithm(algorithm: string, settings: OutageSettings): string {
+  return algorithmToRun({ ...settings, algorithm, consistency: steadyLoad.consistency });
 }
 
 /**
@@ -76,24 +87,28 @@ export interface LoadedCluster {
  */
 export async function underAuditedLoad<T>(
   settings: OutageSettings,
-  protocol: Pick<ClusterOptions, 'algorithm' | 'peerDownHints' | 'spareFollowers'>,
+  protocol: { readonly algorithm: string } & Pick<ClusterOptions, 'peerDownHints' | 'spareFollowers'>,
   work: (loaded: LoadedCluster) => Promise<T>,
 ): Promise<AccountedLoad<T>> {
-  const { workload, layout, seed, verify, simulated, electionTimeoutMs, heartbeatMs } = settings;
+  const { workload, app, layout, seed, verify, simulated, electionTimeoutMs, heartbeatMs } = settings;
   const options = {
+    peerDownHints: hasPeerDownHints(settings),
     ...protocol,
-    ...quorumOptionOf(String(protocol.algorithm)),
+    algorithm: steadyAlgorithm(protocol.algorithm, settings),
+    handOverWhenSlow: handsOver(settings),
+    ...quorumOptionOf(protocol.algorithm),
     electionTimeoutMs,
     heartbeatMs,
     nodes: layout.nodes,
   };
-  const loadIn = (directory: string, start?: (all: ClusterOptions) => Promise<Cluster>) =>
+  const commands = await commandsOf(settings);
+  const loadIn = (directory: string, start = (all: ClusterOptions) => Cluster.start(all)) =>
     withWorkload(
       workloadNamed(workload),
-      { ...steadyLoad, ...layout, seed, isRecorded: verify, measuresOutages: true },
+      { ...steadyLoad, ...layout, app, ...commands, seed, isRecorded: verify, measuresOutages: true },
       { ...options, storage: { directory: join(directory, 'cluster') } },
       (cluster, opened) => loadDuring(work, cluster, opened, settings),
-      start,
+      startingWithDelays(start, settings),
     );
   const { evidence, ...load } = await (simulated === undefined
     ? withTemporaryDirectory('outage', loadIn)
@@ -106,15 +121,18 @@ async function loadDuring<T>(
   work: (loaded: LoadedCluster) => Promise<T>,
   cluster: Cluster,
   { group, load, migration }: OpenWorkload,
-  { outstanding: clients, linkDelayMs, simulated }: OutageSettings,
+  settings: OutageSettings,
 ): Promise<Pick<AccountedLoad<T>, 'value' | 'operations'>> {
+  const { outstanding: clients, linkDelayMs, simulated } = settings;
   const { readers, readPauseMs } = steadyLoad;
   // Without a lease each read is a round of messages, and these would take most of a simulation's CPU time.
   const pauseMs = simulated === undefined ? readPauseMs : 20 * readPauseMs;
   const acks = new AckWatch();
   const { clock } = cluster;
-  const faults = await delayLinks(cluster, linkDelayMs);
-  const controls = { faults, on: cluster.on.bind(cluster), off: cluster.off.bind(cluster) };
+  if (typeof linkDelayMs === 'object') await leadFromFirstNode(group);
+  const faults = await delayLinks(cluster, settings);
+  const regions = regionsOf(settings, cluster.status().members);
+  const controls = { faults, regions, on: cluster.on.bind(cluster), off: cluster.off.bind(cluster) };
   const ended = new AbortController();
   const { signal } = ended;
   const loops = Promise.all([

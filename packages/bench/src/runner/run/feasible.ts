@@ -5,6 +5,7 @@ import { algorithmName } from '../../conditions/algorithm-names.ts';
 import { processKill, requireSurvivable } from '../../conditions/faults/faults.ts';
 import { requireTimeFor } from '../../conditions/faults/inject.ts';
 import { constrainedElection } from '../../conditions/faults/partial-connectivity.ts';
+import { requireRegions } from '../../conditions/faults/region-loss.ts';
 import {
   delayAttack,
   slowApply,
@@ -13,11 +14,13 @@ import {
   slowLinks,
 } from '../../conditions/faults/slow-faults.ts';
 import { delayMatrix } from '../../conditions/latency/delayed-links.ts';
+import { nodeNames } from '../../conditions/latency/link-options.ts';
+import { mayReadFromLease } from '../../conditions/machines.ts';
 import { variantOf } from '../../conditions/variants/variant.ts';
 import { choice } from '../../platform/options.ts';
 import { migrationKind } from '../../workloads/migration.ts';
 import { registerKind } from '../../workloads/register.ts';
-import { mayReadFromLease, type RunOptions, type RunPlan } from './plan.ts';
+import type { RunOptions, RunPlan } from './plan.ts';
 
 /** Every replica keeps its share of it in the memory of this process. */
 const preloadBytesMax = 2 ** 28;
@@ -54,10 +57,9 @@ export function requireFeasible(plan: RunPlan): void {
 }
 
 /** @throws CodedError `ERR_OPTION_INVALID` */
-export function requireSimulable({ simulated, limit, app, processes = 1, workloads = [] }: RunOptions): void {
+export function requireSimulable({ simulated, limit, processes = 1, workloads = [] }: RunOptions): void {
   const needsRealTime = {
     '--limit': limit,
-    '--state-machine': app !== undefined,
     '--processes': processes > 1,
     '--workload migration': workloads.includes(migrationKind.name),
   };
@@ -84,9 +86,17 @@ function requireDelays({ linkDelayMs, nodes, processes = 1, workload }: RunPlan)
   if (linkDelayMs === undefined) return;
   delayMatrix(linkDelayMs, nodes);
   if (processes > 1)
-    throw optionInvalid('--processes', processes, '1 with --latency; the command "link" delays sockets');
+    throw optionInvalid(
+      '--processes',
+      processes,
+      '1 with --latency, --round-trips, --jitter or --loss; the command "link" delays sockets',
+    );
   if (workload === migrationKind.name)
-    throw optionInvalid('--workload', workload, 'with --latency, a workload that adds no node');
+    throw optionInvalid(
+      '--workload',
+      workload,
+      'with --latency, --round-trips, --jitter or --loss, a workload that adds no node',
+    );
 }
 
 export function requireSlowable({ faults, durationMs, processes = 1, storage, workload }: RunPlan): void {
@@ -102,13 +112,15 @@ export function requireSlowable({ faults, durationMs, processes = 1, storage, wo
   }
 }
 
-export function requirePlaces({ clientsAt, linkDelayMs, nodes, workload }: RunPlan): void {
+export function requirePlaces(plan: RunPlan): void {
+  const { clientsAt, linkDelayMs, regions, nodes, workload } = plan;
+  requireRegions(plan.faults, plan);
   if (clientsAt === undefined) return;
   if (linkDelayMs === undefined)
-    throw optionInvalid('--clients-at', clientsAt.join(','), 'only with --latency');
+    throw optionInvalid('--clients-at', clientsAt.join(','), 'only with --latency or --round-trips');
   if (workload !== registerKind.name)
     throw optionInvalid('--workload', workload, `with --clients-at: ${registerKind.name}`);
-  const names = [...'abcdefghijklmnopqrstuvwxyz'].slice(0, nodes);
+  const names = [...nodeNames.slice(0, nodes), ...new Set(regions)];
   for (const place of clientsAt) choice('--clients-at', place, names);
 }
 

@@ -1,5 +1,5 @@
 /** Offers a cluster three times its capacity at a fixed rate, and then half of it. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { pause } from '@quorate/core/internal';
 import { openLoop } from '../../measurement/load/loops.ts';
 import type { Workload } from '../../measurement/load/workload.ts';

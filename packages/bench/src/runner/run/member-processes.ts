@@ -1,7 +1,7 @@
 /** A cluster whose members are processes of their own, linked by TLS on loopback. The bench's process is only a client. */
 
 import { join } from 'node:path';
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import { invariant } from '@quorate/core';
 import { newSecret } from '@quorate/core/internal';
 import type { Scene } from '../../conditions/faults/faults.ts';

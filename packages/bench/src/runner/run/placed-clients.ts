@@ -1,13 +1,16 @@
 /** `--clients-at`: a load from the place of each of some nodes, which is measured for each place and as a whole. */
-import type { Cluster } from '@quorate/consensus';
-import { invariant } from '@quorate/core';
+import type { Cluster } from '@quorate/cluster';
+import { invariant, seededRandom } from '@quorate/core';
+import type { LinkFaults } from '../../conditions/latency/delayed-links.ts';
 import { clientAt } from '../../conditions/latency/distant-client.ts';
+import { timeoutsOf } from '../../conditions/machines.ts';
 import type { LoopOptions } from '../../measurement/load/loops.ts';
 import type { Meter } from '../../measurement/load/workload.ts';
 import { LoadMeter, type PeriodMeter } from '../../measurement/load-meter.ts';
+import type { Period } from '../../measurement/period.ts';
 import type { ClientFigures } from '../../measurement/result.ts';
 import type { Load } from '../../workloads/kind.ts';
-import { type RunPlan, timeoutsOf } from './plan.ts';
+import type { RunPlan } from './plan.ts';
 
 interface PlacedClient {
   /** The options of this client's loop, given those of the whole load. */
@@ -16,28 +19,36 @@ interface PlacedClient {
   end(nowMs: number): ClientFigures;
 }
 
+function together(periods: readonly Pick<Period, 'end'>[]): Pick<Period, 'end'> {
+  return {
+    end(nowMs) {
+      for (const period of periods) period.end(nowMs);
+    },
+  };
+}
+
 /** Gives the whole load and each client the same periods. */
 export function allMeters(meters: readonly PeriodMeter[]): PeriodMeter {
   return {
     endCalm(nowMs) {
       for (const meter of meters) meter.endCalm(nowMs);
     },
-    beginPeriod(fromMs) {
-      const periods = meters.map((meter) => meter.beginPeriod(fromMs));
-      return {
-        end(nowMs) {
-          for (const period of periods) period.end(nowMs);
-        },
-      };
-    },
+    beginPeriod: (fromMs) => together(meters.map((meter) => meter.beginPeriod(fromMs))),
+    beginBand: (fromMs) => together(meters.map((meter) => meter.beginBand(fromMs))),
   };
 }
 
-export function placeClients(cluster: Cluster, plan: RunPlan, load: Load): Promise<PlacedClient[]> {
-  const { clientsAt = [], linkDelayMs = 0 } = plan;
+export function placeClients(
+  cluster: Cluster,
+  plan: RunPlan,
+  load: Load,
+  { isCut }: LinkFaults,
+): Promise<PlacedClient[]> {
+  const { clientsAt = [] } = plan;
   const place = async (at: string, number: number): Promise<PlacedClient> => {
     invariant(load.operationsOf !== undefined, 'clients are placed only in a workload that allows it');
-    const client = await clientAt(cluster, at, linkDelayMs, timeoutsOf(plan));
+    const random = seededRandom(plan.seed).fork(`links of ${at}`);
+    const client = await clientAt(cluster, at, { ...plan, isCut, random }, timeoutsOf(plan));
     const operations = load.operationsOf(client.lastingSession());
     const own = new LoadMeter();
     return {
@@ -52,8 +63,9 @@ export function placeClients(cluster: Cluster, plan: RunPlan, load: Load): Promi
       },
       meter: own,
       end(nowMs) {
-        const { operations, latencyMs, readLatencyMs, writeLatencyMs, calm, periods } = own.end(nowMs);
-        const faulty = calm && periods.length > 0 && { beforeFaults: calm, duringFaults: periods };
+        const { operations, latencyMs, readLatencyMs, writeLatencyMs, calm, periods, bands } = own.end(nowMs);
+        const faulty = calm &&
+          periods.length > 0 && { beforeFaults: calm, duringFaults: periods, affectedByFaults: bands };
         return { at, operations, latencyMs, readLatencyMs, writeLatencyMs, ...faulty };
       },
     };

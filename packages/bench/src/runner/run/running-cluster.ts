@@ -1,7 +1,7 @@
 /** `run --config`: puts a cluster that is already running under load, and touches only keys under a fresh prefix. */
 import { randomBytes } from 'node:crypto';
 import { connectByConfig } from '@quorate/cli/internal';
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { type Clock, CodedError, optionInvalid } from '@quorate/core';
 import type { Kv } from '@quorate/services';
 import { isLaidOut } from '@quorate/services/internal';
@@ -34,7 +34,7 @@ export const runningClusterNotes = `A running cluster:
 const allowedOptions = [
   ...['clients', 'rate', 'duration', 'warm-up', 'payload', 'keys', 'reads', 'cas', 'timeout', 'consistency'],
   ...['shards', 'replicas', 'seed', 'no-verify', 'sweep', 'repeat', 'history', 'report', 'json', 'csv'],
-  ...['summary', 'charts'],
+  ...['summary', 'charts', 'zipf'],
 ];
 
 /** @throws CodedError `ERR_OPTION_INVALID` */

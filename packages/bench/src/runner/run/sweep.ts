@@ -84,10 +84,10 @@ function readSweep(text: string, command: Command): Sweep {
 
 function readValue(name: string, text: string, { parseArg: read }: Option): unknown {
   if (read === undefined) return choice(`--sweep ${name}`, text, ['on', 'off']) === 'on';
-  if (name !== 'faults' && name !== 'clients-at') return read<unknown>(text, undefined);
+  if (!['faults', 'clients-at', 'regions'].includes(name)) return read<unknown>(text, undefined);
   if (name === 'faults' && text === 'list')
     throw optionInvalid('--sweep faults', text, 'the faults that --faults list prints');
-  // The comma parts the values of the sweep, so `+` joins the faults or the clients of one run.
+  // The comma parts the values of the sweep, so `+` joins the faults, clients or regions of one run.
   return read<unknown>(text.replaceAll('+', ','), undefined);
 }
 

@@ -5,18 +5,11 @@
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import { defineStateMachine, type StateMachine, type WakeContext } from '@quorate/consensus';
-import {
-  asStateMachineDefinition,
-  createMachine,
-  decodeSavedValue,
-  encodeSavedValue,
-  fixed,
-  isSnapshotBytes,
-  joined,
-  readBy,
-  SnapshotChunks,
-  takeSnapshotOf,
-} from '@quorate/consensus/internal';
+import { createMachine } from '@quorate/consensus/state/app-machine';
+import { decodeSavedValue, encodeSavedValue } from '@quorate/consensus/state/saved-value';
+import { SnapshotChunks } from '@quorate/consensus/state/snapshot-chunks';
+import { fixed, isSnapshotBytes, joined, readBy, takeSnapshotOf } from '@quorate/consensus/state/state-bytes';
+import { asStateMachineDefinition } from '@quorate/consensus/state-machine';
 import { messageOf } from '@quorate/core';
 import { loadNestedModule } from '@quorate/core/internal';
 import { type CommandLedger, emptyLedger, recordApplied } from './command-ledger.ts';

@@ -1,7 +1,7 @@
 /** Adds a node to a cluster under load, rebalances its store, and measures the load before and meanwhile. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError, systemClock } from '@quorate/core';
 import type { Kv } from '@quorate/services';
 import { LatencyHistogram } from '../../measurement/histogram.ts';

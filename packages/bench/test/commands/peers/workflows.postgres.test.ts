@@ -13,9 +13,7 @@ test('workflows run on the log and on rows, and the rows of missing peers say wh
   expect(exit).toEqual(cleanExit);
   const perSecond = expect.toSatisfy((rate: number) => rate > 0);
   const measured = (operation: string, ...systems: string[]) =>
-    systems
-      .flatMap((system) => [system, `${system}, eager`])
-      .map((system) => ({ operation, system, perSecond }));
+    systems.map((system) => ({ operation, system, perSecond }));
   const dbos = { install: 'npm install @dbos-inc/dbos-sdk' };
   expect(result?.workflowRows).toMatchObject([
     ...measured('workflow', 'Quorate', 'Quorate on rows'),

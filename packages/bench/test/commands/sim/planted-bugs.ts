@@ -19,14 +19,14 @@ export interface PlantedBug extends Partial<Plan> {
 function stampsWithOwnClock(): readonly Removal[] {
   let isStamping = false;
   return [
-    method('consensus/src/replication/replica/wall-time/log-time.ts#LogTime#stampMs', (stampMs) => (self) => {
+    method('consensus/src/replica/wall-time/log-time.ts#LogTime#stampMs', (stampMs) => (self) => {
       isStamping = true;
       const ms = stampMs.call(self);
       isStamping = false;
       return ms;
     }),
     method(
-      'consensus/src/replication/replica/wall-time/clock-comparison.ts#ClockComparison#read',
+      'consensus/src/replica/wall-time/clock-comparison.ts#ClockComparison#read',
       (read) => (self, peers) => read.call(self, isStamping ? [] : peers),
     ),
   ];
@@ -84,16 +84,13 @@ function suspectsLimitAllTasks(): Removal {
 function writesOutOfTurn(): readonly Removal[] {
   let isPlain = false;
   return [
-    method(
-      'consensus/src/sql/transactions/writer-queue.ts#WriterQueue#apply',
-      (apply) => (self, command, context) => {
-        const { op, ...write } = command;
-        isPlain = op === 'write';
-        return apply.call(self, isPlain ? write : command, context);
-      },
-    ),
+    method('sql/src/transactions/writer-queue.ts#WriterQueue#apply', (apply) => (self, command, context) => {
+      const { op, ...write } = command;
+      isPlain = op === 'write';
+      return apply.call(self, isPlain ? write : command, context);
+    }),
     rule(
-      'consensus/src/sql/transactions/tickets.ts#ticketsAfter',
+      'sql/src/transactions/tickets.ts#ticketsAfter',
       (ticketsAfter) =>
         (tickets, ...given) =>
           isPlain ? tickets : ticketsAfter(tickets, ...given),
@@ -106,7 +103,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'the first state machine comes into force without the log',
     removals: [
       rule(
-        'consensus/src/replication/state/machine-versions.ts#firstVersionOf',
+        'consensus/src/state/machine-versions.ts#firstVersionOf',
         (firstVersionOf) => (record, newest, isBlank) => {
           let oldest = newest;
           while (oldest.previous !== undefined) oldest = oldest.previous;
@@ -119,32 +116,32 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'the health ignores a broken link between followers',
-    removals: [rule('consensus/src/cluster/monitoring/failure-tolerance.ts#brokenLinks', () => () => [])],
+    removals: [rule('cluster/src/monitoring/failure-tolerance.ts#brokenLinks', () => () => [])],
     way: 'machines',
     lastingFault: 'oneWay',
     red: /the health is ok although nothing gets from/,
   },
   {
     bug: 'the health ignores a slow disk',
-    removals: [method('consensus/src/node/log-watch.ts#LogWatch#problems', () => () => [])],
+    removals: [method('cluster/src/node/log-watch.ts#LogWatch#problems', () => () => [])],
     lastingFault: 'slowDisk',
     red: /the health .* although each sync of/,
   },
   {
     bug: 'the health ignores a full disk',
-    removals: [method('consensus/src/node/disk-guard.ts#DiskGuard#check', () => () => ({}))],
+    removals: [method('cluster/src/node/disk-guard.ts#DiskGuard#check', () => () => ({}))],
     lastingFault: 'fullDisk',
     red: /the health .* although the disk of \w+ is full/,
   },
   {
     bug: 'a member keeps writing to a deleted log',
-    removals: [method('consensus/src/node/log-watch.ts#LogWatch#requireFile', () => async () => undefined)],
+    removals: [method('cluster/src/node/log-watch.ts#LogWatch#requireFile', () => async () => undefined)],
     lastingFault: 'deletedDisk',
     red: /the health .* although the data of \w+ is deleted/,
   },
   {
     bug: 'the health ignores a full heap',
-    removals: [method('consensus/src/node/memory/memory-guard.ts#MemoryGuard#check', () => () => ({}))],
+    removals: [method('cluster/src/node/memory/memory-guard.ts#MemoryGuard#check', () => () => ({}))],
     way: 'machines',
     lastingFault: 'memory',
     red: /the health is ok although the heap/,
@@ -152,16 +149,14 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     bug: 'a member is not followed to its new address',
     removals: [
-      method('consensus/src/node/network/member-address.ts#MemberAddress#failedAt', () => () => undefined),
+      method('cluster/src/node/network/member-address.ts#MemberAddress#failedAt', () => () => undefined),
     ],
     way: 'machines',
     red: /is stuck: .*(is unreachable at|accepts no connections)/,
   },
   {
     bug: 'a restart forgets how far the disks of the other members were',
-    removals: [
-      method('consensus/src/node/network/peers-file.ts#PeersFile#read', () => async () => undefined),
-    ],
+    removals: [method('cluster/src/node/network/peers-file.ts#PeersFile#read', () => async () => undefined)],
     way: 'machines',
     red: /the rejection of \w+ is stuck: the health is ok/,
   },
@@ -169,7 +164,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'recover reads only one survivor',
     removals: [
       rule(
-        'consensus/src/cluster/maintenance/move/recover.ts#recover',
+        'cluster/src/maintenance/move/recover.ts#recover',
         (recover) => (directory, out, options) => recover(directory, out, { ...options, others: [] }),
       ),
     ],
@@ -205,16 +200,14 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'a canary upgrades a shared directory while older processes run',
-    removals: [
-      method('consensus/src/replication/state/machine-view.ts#MachineView#holdOn', () => () => undefined),
-    ],
+    removals: [method('consensus/src/state/machine-view.ts#MachineView#holdOn', () => () => undefined)],
     way: 'shared-directory',
     red: /exits with .*an upgrade cannot be rolled back/,
   },
   {
     bug: 'a snapshot restores only the keys that expire',
     removals: [
-      method('services/src/state/store.ts#Store#add', (add) => (self, row) => {
+      method('services/src/state/key-table.ts#KeyTable#add', (add) => (self, row) => {
         const [, , , , expiresAtMs] = row;
         if (expiresAtMs !== undefined) add.call(self, row);
       }),
@@ -339,7 +332,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'replace skips the fill',
     removals: [
       method(
-        'consensus/src/cluster/membership/hand-over.ts#HandOvers#fill',
+        'cluster/src/membership/hand-over.ts#HandOvers#fill',
         (fill) =>
           async (self, ...given) =>
             self.unfilled.size > 0 ? self.unfilled.clear() : fill.call(self, ...given),
@@ -352,7 +345,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'a change may leave no quorum',
     removals: [
       rule(
-        'consensus/src/client/groups/epoch-order.ts#requireVoters',
+        'cluster/src/groups/epoch-order.ts#requireVoters',
         (requireVoters) => (next) => requireVoters(next, []),
       ),
     ],
@@ -378,9 +371,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'the heap guard never rejects',
-    removals: [
-      rule('consensus/src/replication/replica/memory/memory-gate.ts#fitsInMemory', () => () => true),
-    ],
+    removals: [rule('consensus/src/replica/memory/memory-gate.ts#fitsInMemory', () => () => true)],
     drill: 'fillHeap',
     red: /has run out of memory/,
   },
@@ -388,7 +379,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'recover does not retire its source',
     removals: [
       rule(
-        'consensus/src/cluster/membership/cluster-directory.ts#retire',
+        'cluster/src/membership/cluster-directory.ts#retire',
         (retire) => async (fileSystem, directory, identity, retirement) =>
           retirement.by === 'recover' ? undefined : retire(fileSystem, directory, identity, retirement),
       ),
@@ -398,7 +389,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'the health ignores lag',
-    removals: [method('consensus/src/cluster/monitoring/replica-lag.ts#LagWatch#lag', () => () => new Map())],
+    removals: [method('cluster/src/monitoring/replica-lag.ts#LagWatch#lag', () => () => new Map())],
     drill: 'outrunFollower',
     red: /a call has failed after the health was ok/,
   },
@@ -406,11 +397,8 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'a repair ignores memory',
     removals: [
       // Without a reservation, the node would still drop a copy that fills it.
-      method('consensus/src/node/copy-watch.ts#CopyWatch#mayContinue', () => () => true),
-      method(
-        'consensus/src/client/groups/room-reservations.ts#RoomReservations#reserve',
-        () => async () => undefined,
-      ),
+      method('cluster/src/node/copy-watch.ts#CopyWatch#mayContinue', () => () => true),
+      method('cluster/src/groups/room-reservations.ts#RoomReservations#reserve', () => async () => undefined),
     ],
     drill: 'crowdShards',
     red: /a call has failed while the shards of a lost member fit nowhere.*not enough memory/,
@@ -418,11 +406,10 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     bug: 'an SQL transaction commits without its turn',
     removals: [
-      method(
-        'consensus/src/sql/transactions/writer-queue.ts#WriterQueue#requireTurn',
-        () =>
-          (_, { turn }) => ({ position: turn, timeMs: 0 }),
-      ),
+      method('sql/src/transactions/writer-queue.ts#WriterQueue#requireTurn', () => (_, { turn }) => ({
+        position: turn,
+        timeMs: 0,
+      })),
     ],
     features: ['sqlBank'],
     red: /the balances in SQL differ from the transfers/,
@@ -446,9 +433,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'handlers run in the thread of the node',
-    removals: [
-      method('consensus/src/platform/handlers/handler-pool.ts#HandlerPool#add', () => () => undefined),
-    ],
+    removals: [method('consensus/src/handlers/handler-pool.ts#HandlerPool#add', () => () => undefined)],
     slowWork: 'handlers',
     red: /beside slow handlers/,
   },
@@ -465,9 +450,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'a leader admits work that it cannot apply soon',
-    removals: [
-      method('consensus/src/replication/replica/flow/admission.ts#Admission#offer', () => () => 'admitted'),
-    ],
+    removals: [method('consensus/src/replica/flow/admission.ts#Admission#offer', () => () => 'admitted')],
     slowWork: 'statements',
     red: /a write after the overload has/,
   },

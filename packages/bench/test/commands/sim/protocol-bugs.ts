@@ -1,5 +1,6 @@
 /** Classic mistakes in consensus protocols, each as one edit of a correct protocol's source. */
 import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type PluginBuild } from 'esbuild';
@@ -46,7 +47,7 @@ export async function plant(name: ProtocolBug): Promise<string> {
   const [imported, file, right, wrong] = protocolBugs[name];
   const setup = ({ onLoad, onResolve }: PluginBuild): void => {
     onResolve({ filter: /^@?quorate/ }, ({ path }) => {
-      const built = join(root, 'packages', path.split('/')[1] ?? 'consensus', 'dist/index.js');
+      const built = createRequire(join(root, 'package.json')).resolve(path);
       return { path: pathToFileURL(built).href, external: true };
     });
     onLoad({ filter: new RegExp(`${file}$`) }, ({ path }) => {

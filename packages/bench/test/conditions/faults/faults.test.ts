@@ -154,6 +154,7 @@ describe('faults by name', () => {
       'quorum-loss',
       'constrained-election',
       'chained',
+      'region-loss',
       'slow-links',
       'slow-disk',
       'slow-process',

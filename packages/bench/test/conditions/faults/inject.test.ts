@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '@quorate/consensus';
+import type { ClusterStatus } from '@quorate/cluster';
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { Fault } from '../../../src/conditions/faults/faults.ts';

@@ -102,6 +102,7 @@ test('an operation that outlasts a fault counts for its latency, but not for its
       p50Ms: 2,
       p99Ms: null,
       amongFailed: ['p99Ms'],
+      writes: { p50Ms: 2, p99Ms: null, amongFailed: ['p99Ms'] },
     },
   ]);
 });

@@ -24,7 +24,7 @@ test('each slow fault costs what it should, and nothing once it has ended', asyn
   const out = temporaryDirectory();
   const faults = 'slow-links:by=50ms,slow-links:on=follower,slow-disk:by=10ms:on=all,slow-process,slow-apply';
   const { run, text } = await measure(
-    `--simulated --rate 23 --warm-up 0s --duration 10s --faults ${faults} --charts ${out} --report ${out}/report.html`,
+    `--simulated --hand-over off --election-timeout 150-300 --rate 23 --warm-up 0s --duration 10s --faults ${faults} --charts ${out} --report ${out}/report.html`,
   );
   // A late leader delays both the entry and the answer, and a slow disk both the write and the sync.
   expect(mediansDuring(run)).toEqual([
@@ -59,7 +59,7 @@ test("a client waits for its round trip to the leader, and for the leader's to a
 
 test('each client has figures from before a fault, and a median among failed requests has no value', async () => {
   const { run, text } = await measure(
-    '--simulated --latency 5ms --clients-at a,b --rate 20 --warm-up 0s --duration 3s --timeout 300ms --election-timeout 2000-4000 --faults slow-links:by=200ms:for=2s',
+    '--simulated --latency 5ms --clients-at a,b --rate 20 --warm-up 0s --duration 3s --timeout 300ms --election-timeout 2000-4000 --hand-over off --faults slow-links:by=200ms:for=2s',
   );
   const failed = { p50Ms: null, amongFailed: ['p50Ms', 'p99Ms'] };
   expect(run.faults).toMatchObject([{ during: failed }]);
@@ -75,9 +75,9 @@ test('each client has figures from before a fault, and a median among failed req
   expect(text).toContain('before the first fault: usual pause');
 });
 
-test('a slow leader hands over only with --hand-over on, and the run says which applied', async () => {
-  const options = '--simulated --rate 20 --duration 6s --faults slow-links:for=5s';
-  const [off, on] = [await measure(options), await measure(`${options} --hand-over on`)];
+test('a slow leader hands over unless --hand-over is off, and the run says which applied', async () => {
+  const options = '--simulated --election-timeout 150-300 --rate 20 --duration 6s --faults slow-links:for=5s';
+  const [off, on] = [await measure(`${options} --hand-over off`), await measure(options)];
   expect([off, on].map(({ run }) => [run.leaders?.length, ...mediansDuring(run)])).toEqual([
     [1, between(200, 204)],
     [2, between(1, 3)],

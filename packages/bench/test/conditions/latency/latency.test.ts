@@ -32,7 +32,7 @@ test.each([
 test.each([
   ['nothing else', clean],
   ['a byte order mark, CRLF and blank lines', `\uFEFF\r\n${clean.replaceAll('\n', '\r\n\r\n')}`],
-  ['UTF-16 and tabs', Buffer.from(`\uFEFF${clean.replaceAll(',', '\t')}`, 'utf16le')],
+  ['tabs', clean.replaceAll(',', '\t')],
   ['semicolons and decimal commas', clean.replaceAll(',', ';').replace('.', ',')],
   ['a line that names the separator', `sep=,\n${clean}`],
   ['quotes, and empty rows and columns', ',,,,\n,"0","10","40,5",\n,12,0,35,\n,40,35,0,'],
@@ -57,11 +57,20 @@ test.each([
   expect(() => fromFile(content)).toThrow(why);
 });
 
+test('a matrix file in UTF-16 is rejected with the cure', () => {
+  expect(() => fromFile(Buffer.from(clean, 'utf16le'))).toThrow('save it as UTF-8');
+});
+
 test.each(['20', '2s', '-1ms', '', 'absent.csv'])('%j is rejected with what is allowed', (text) => {
   expect(() => readLatency('--latency', text)).toThrow(/--latency.*allowed: a delay from 0ms to 1s/);
 });
 
 test('timeouts grow until a heartbeat outlasts the longest round trip', () => {
-  expect(timeoutsFor(24, 3)).toBeUndefined();
-  expect(timeoutsFor(matrix, 3)).toEqual({ electionTimeoutMs: [300, 600], heartbeatMs: 100 });
+  const doubled = { electionTimeoutMs: [1_000, 2_000], heartbeatMs: 200 };
+  expect(timeoutsFor({ linkDelayMs: matrix }, 3)).toEqual({
+    electionTimeoutMs: [500, 1_000],
+    heartbeatMs: 100,
+  });
+  expect(timeoutsFor({ linkDelayMs: 50 }, 3)).toEqual(doubled);
+  expect(timeoutsFor({ linkDelayMs: 40, jitterMs: 10 }, 3)).toEqual(doubled);
 });

@@ -40,18 +40,14 @@ test('runs with another warm-up, or with reads spread, are no partners of theirs
   expect(() => compareResults(old, { ...old, runs })).toThrow(/differ in spread, warm-up$/);
 });
 
-test.each([
-  ['a BOM and CRLF', Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`)],
-  ['UTF-16LE', Buffer.from(`\uFEFF${text}`, 'utf16le')],
-  ['UTF-16BE', Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
-  ['UTF-16LE without a BOM', Buffer.from(text, 'utf16le')],
-  ['UTF-16BE without a BOM', Buffer.from(text, 'utf16le').swap16()],
-])('a result with %s is read', (_, bytes) => {
+test('a result with a BOM and CRLF is read', () => {
+  const bytes = Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`);
   expect(readResult(fileOf(bytes)).runs).toEqual(JSON.parse(text).runs);
 });
 
 test.each([
   ['is empty', ''],
+  ['save it as UTF-8', Buffer.from(text, 'utf16le')],
   ['is not valid JSON, or is truncated', text.slice(0, 500)],
   ['it is not an object', 'null'],
   ['runs is missing or invalid', '{"limits":[]}'],

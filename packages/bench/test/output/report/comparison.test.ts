@@ -27,7 +27,11 @@ test('runs under different conditions do not share axes, but different rates do'
     [100, 200].map((value) =>
       sampleRun({ swept: { [option]: String(value) }, ratePerSecond: option === 'rate' ? value : null }),
     );
-  expect(plotsOf(reportOf(...swept('keys')))).toEqual(Array(2).fill('Latency distribution: raft'));
+  expect(plotsOf(reportOf(...swept('keys')))).toEqual([
+    'Outage: raft',
+    'Throughput: raft',
+    ...Array(2).fill('Latency distribution: raft'),
+  ]);
   expect(plotsOf(reportOf(...swept('rate')))).toContain('Latency against load, p50: raft');
 });
 

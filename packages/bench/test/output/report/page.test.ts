@@ -51,7 +51,7 @@ describe('the page', () => {
   test('labels every figure of a table that a phone shows without its head', () => {
     const page = renderReport(sampleResult({ limits: [sampleLimit] }));
     const tables = page.match(/<table class="[^"]*cards">.*?<\/table>/gs) ?? [];
-    expect(tables).toHaveLength(3);
+    expect(tables).toHaveLength(4);
     expect(tables.join('').match(/<td(?![^>]*data-label="\w)[^>]*>/g)).toBeNull();
   });
 

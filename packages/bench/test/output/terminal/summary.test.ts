@@ -14,7 +14,7 @@ const besidePaxos = (changes: Partial<RunResult>): string =>
   summaryText(sampleResult({ runs: [raft, { ...raft, algorithm: 'multi-paxos', ...changes }] }));
 const outageOf = (firstAckAfterMs: number | null) => faults.map((fault) => ({ ...fault, firstAckAfterMs }));
 
-test('the summary is one sentence, one table and the warning about a single run', () => {
+test('the summary is one sentence, one table, the timeouts and the warning about a single run', () => {
   expect(besidePaxos({})).toMatchInlineSnapshot(`
     "In each of 2 runs a leader was killed, service was back within 288 ms, and every
       answer was right.
@@ -25,6 +25,7 @@ test('the summary is one sentence, one table and the warning about a single run'
     │ raft        │ 30,554 │   3.00 │   1.25 │  287 ms │ yes          │
     │ multi-paxos │ 30,554 │   3.00 │   1.25 │  287 ms │ yes          │
     └─────────────┴────────┴────────┴────────┴─────────┴──────────────┘
+    election 150-300 ms, heartbeat 50 ms
     One run cannot tell whether a difference is beyond noise. Use --repeat 5."
   `);
 });

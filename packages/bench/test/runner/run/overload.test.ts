@@ -1,6 +1,6 @@
 /** The figures of `run --overload`, for a server with a known capacity in simulated time. */
 import { EventEmitter } from 'node:events';
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import type { Workload } from '../../../src/measurement/load/workload.ts';

@@ -2,18 +2,18 @@
 /** `run --state-machine` on real threads: both checks pass for a sound app, and each of them can fail. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { expect, onTestFinished, test } from 'vitest';
 import { carryOut } from '../../../dist/measurement/load/workload.js';
 import type { BenchResult } from '../../../dist/measurement/result.js';
-import { requireLoadable } from '../../../dist/workloads/app/app-modules.js';
+import { commandsOf, requireLoadable } from '../../../dist/workloads/app/app-modules.js';
 import { appKind } from '../../../dist/workloads/app/app-workload.js';
 import { cleanExit, startBench, temporaryDirectory } from '../../start-bench.ts';
 
 /** The cases in which a check has to fail stay in the default run. */
 const nightly = { tags: ['nightly'] };
 
-const consensus = new URL('../../../../consensus/dist/index.js', import.meta.url);
+const consensus = new URL('../../../../cluster/dist/index.js', import.meta.url);
 
 /** @param methods replace those of a counter */
 function writeApp(methods = '', next = '({ index }) => index') {
@@ -54,7 +54,7 @@ async function open(app: ReturnType<typeof writeApp>) {
     ...appKind.clusterOptions?.(settings),
   });
   onTestFinished(() => cluster.stop());
-  const { load } = await appKind.open(cluster, settings);
+  const { load } = await appKind.open(cluster, { ...settings, ...(await commandsOf(settings)) });
   const send = (count: number) =>
     Promise.all(Array.from({ length: count }, (_, client) => carryOut(load.operations, client)));
   const conclude = async () => {
@@ -97,7 +97,7 @@ test(
 
 test('states that differ fail the run, even if every result agrees', async () => {
   const { exit, result } = await run(
-    writeApp('apply() { sum += Math.random(); }'),
+    writeApp('apply() { sum += performance.now(); }'),
     '--algorithm raft --duration 500ms',
   );
   expect(exit).toMatchObject({ status: 1, stderr: 'raft app: NOT consistent\n' });
@@ -105,7 +105,7 @@ test('states that differ fail the run, even if every result agrees', async () =>
 });
 
 test('results that differ fail the check, even if the states agree', async () => {
-  const { cluster, send, conclude } = await open(writeApp('apply: () => Math.random()'));
+  const { cluster, send, conclude } = await open(writeApp('apply: () => performance.now()'));
   await Promise.all([new Promise((resolve) => cluster.on('node-failed', resolve)), send(1)]);
   expect(await conclude()).toMatchObject({
     verified: false,
@@ -159,5 +159,23 @@ test.each([
   nightly,
   async (methods, next, message) => {
     await expect(requireLoadable(writeApp(methods, next))).rejects.toThrow(message);
+  },
+);
+
+test.each([
+  'run --algorithm raft --rate 50 --duration 1s',
+  'failover --algorithm raft --kind crash --trials 1 --clients 1',
+  'swap --swaps 2 --clients 1',
+])(
+  '%s checks an app in simulated time, with the same figures each time',
+  { ...nightly, timeout: 120_000 },
+  async (command) => {
+    const { stateMachine, commands } = writeApp();
+    const line = `${command} --simulated --latency 10ms --state-machine ${stateMachine} --commands ${commands}`;
+    const [first, second] = [await startBench(line).ended, await startBench(line).ended];
+    expect(first.exit).toEqual(cleanExit);
+    expect(JSON.stringify(first.result)).toMatch(/"verified":true/);
+    expect(first.stdout).toContain('your commands');
+    expect(second.stdout).toBe(first.stdout);
   },
 );

@@ -1,7 +1,8 @@
-/** Stores a few keys, actors, a lock, jobs and files, so that the demo's pages for them have something to show. */
-import type { Cluster } from '@quorate/consensus';
-import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
+/** Stores a few keys, actors, runs, a lock, jobs and files, so that the demo's pages for them have something to show. */
+import type { Cluster } from '@quorate/cluster';
+import { DurableActors, Files, Jobs, Kv, Locks, Workflows } from '@quorate/services';
 import cart from './cart.ts';
+import checkout from './checkout.ts';
 
 const limits = { timeoutMs: 60_000 };
 
@@ -25,6 +26,12 @@ export async function storeSampleData(cluster: Cluster): Promise<void> {
   await using carts = await DurableActors.open(cluster, 'cart', cart, limits);
   await carts.at('ada', limits).add('tea');
   await carts.at('grace', limits).add('coffee');
+
+  // The worker stays, so that a run can be cancelled.
+  const checkouts = await Workflows.open(cluster, 'checkout', checkout, limits);
+  await checkouts.at('order-17', limits).start({ cents: 1_200 });
+  await checkouts.at('order-17', limits).notify('shipped', 'parcel 5');
+  await checkouts.at('order-18', limits).start({ cents: 450 });
 
   // The lock is held until the cluster stops.
   const locks = await Locks.open(cluster, limits);

@@ -47,6 +47,7 @@ export function duration(ms: number | null | undefined): string {
   return `${ms < 10 ? ms.toFixed(1) : whole(ms)} ms`;
 }
 
+/** In UTC, like the times in the lists. */
 export function timeOfDay(atMs: number): string {
-  return new Date(atMs).toTimeString().slice(0, 8);
+  return new Date(atMs).toISOString().slice(11, 19);
 }

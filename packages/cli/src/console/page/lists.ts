@@ -1,4 +1,7 @@
-/** The views for groups, actors, workflows, keys, locks, jobs and files. The page holds one page of one of them at a time. */
+/**
+ * The views for groups, actors, workflows, keys, locks, jobs and files. The page holds one page of one of them at a time, and
+ * keeps loading it. The filter is in the URL and the page number in the history's state, so that Back returns to both.
+ */
 import { perform } from './actions.ts';
 import { byId, element, renderEach, setText } from './dom.ts';
 import type { Listing } from './messages.ts';
@@ -15,7 +18,11 @@ export const filterLabels: ReadonlyMap<string, string> = new Map([
   ['files', 'Path begins with'],
 ]);
 
-const groupsEveryMs = 1_000;
+/** A list that is slow to load is loaded less often, so that an open page does not keep the cluster busy. */
+const pause = { minMs: 1_000, maxMs: 10_000, perLoad: 3 };
+const lateAfterMs = 3_000;
+const rangeFields = ['values', 'from', 'to'];
+const filterFields = ['prefix', 'state', 'status', 'definition', 'index', 'order', ...rangeFields];
 
 export class Lists {
   readonly #filter = byId<HTMLFormElement>('filter');
@@ -25,13 +32,26 @@ export class Lists {
   #trail: string[] = [];
   #next: string | undefined;
   #loading: AbortController | undefined;
+  /** While a load is in progress, this marks it as late. Afterwards it begins the next one. */
+  #timer: number | undefined;
+  #isLate = false;
+  readonly #onLateChange: () => void;
 
-  constructor() {
+  constructor(onLateChange: () => void) {
+    this.#onLateChange = onLateChange;
     this.#filter.onsubmit = (event) => {
       event.preventDefault();
       this.#restart();
     };
-    byId('definition').onchange = () => this.#restart();
+    byId('definition').onchange = () => {
+      byId('index').replaceChildren();
+      this.#restart();
+    };
+    byId('index').onchange = () => {
+      for (const id of rangeFields) byId<HTMLInputElement>(id).value = '';
+      this.#restart();
+    };
+    byId('order').onchange = () => this.#restart();
     byId('next').onclick = () => {
       if (this.#next !== undefined) this.#turnTo([...this.#trail, this.#next]);
     };
@@ -44,51 +64,58 @@ export class Lists {
       void perform({ name: 'put', target, value });
     };
     addEventListener('performed', () => void this.#load());
-    setInterval(() => {
-      if (this.#view === 'groups' && this.#loading === undefined && !document.hidden) void this.#load();
-    }, groupsEveryMs);
+    document.addEventListener('visibilitychange', () => void this.#load());
+  }
+
+  /** Whether the tables may be out of date, because their next load has had no answer for some time. */
+  get isLate(): boolean {
+    return this.#isLate;
   }
 
   /**
    * @param view undefined while the overview is shown
-   * @param parameters those of a link to one actor or job
+   * @param parameters those of the filter, or of a link to one actor, run or job
    */
   show(view: string | undefined, parameters: URLSearchParams): void {
     this.#view = view;
     this.#filter.reset();
-    for (const id of ['tables', 'definition']) byId(id).replaceChildren();
+    for (const id of ['tables', 'definition', 'index']) byId(id).replaceChildren();
     setText(byId('filter-label'), filterLabels.get(view ?? '') ?? '');
+    for (const [id, value] of parameters)
+      if (filterFields.includes(id)) byId<HTMLInputElement>(id).value = value;
     this.#parameters = parameters;
-    this.#turnTo([]);
+    this.#turnTo(history.state ?? []);
   }
 
   #restart(): void {
-    // The filter leaves the page of one actor or job, so that a link can lead there again.
-    if (location.hash.includes('?')) history.pushState(null, '', `#${this.#view}`);
-    const valueIn = (id: string): string => byId<HTMLInputElement>(id).value;
-    this.#parameters = new URLSearchParams({
-      prefix: valueIn('prefix'),
-      state: valueIn('state'),
-      status: valueIn('status'),
-      definition: valueIn('definition'),
-    });
+    const fields = filterFields.map((id) => [id, byId<HTMLInputElement>(id).value]);
+    this.#parameters = new URLSearchParams(fields.filter(([, value]) => value !== ''));
+    if (this.#hash !== location.hash) history.pushState(null, '', this.#hash);
     this.#turnTo([]);
+  }
+
+  get #hash(): string {
+    return `#${this.#view}${this.#parameters.size === 0 ? '' : `?${this.#parameters}`}`;
   }
 
   #turnTo(trail: string[]): void {
     this.#trail = trail;
+    history.replaceState(trail, '');
+    byId('tables').ariaBusy = 'true';
     this.#next = undefined;
     void this.#load();
   }
 
   async #load(): Promise<void> {
     this.#loading?.abort();
-    if (this.#view === undefined) return;
+    clearTimeout(this.#timer);
+    if (this.#view === undefined || document.hidden) return this.#setLate(false);
+    this.#timer = setTimeout(() => this.#setLate(true), lateAfterMs);
+    const startMs = performance.now();
     const loading = new AbortController();
     this.#loading = loading;
     const parameters = new URLSearchParams(this.#parameters);
     for (const after of this.#trail.slice(-1)) parameters.set('after', after);
-    byId('tables').ariaBusy = 'true';
     try {
       const response = await fetch(`list/${this.#view}?${parameters}`, { signal: loading.signal });
       if (!response.ok) throw new Error(await response.text());
@@ -97,27 +124,33 @@ export class Lists {
       if (loading.signal.aborted) return;
       this.#render({ tables: [], next: undefined }, `Failed: ${(error as Error).message}`);
     }
+    this.#setLate(false);
+    clearTimeout(this.#timer);
+    const pauseMs = Math.min(pause.perLoad * (performance.now() - startMs), pause.maxMs);
+    this.#timer = setTimeout(() => void this.#load(), Math.max(pause.minMs, pauseMs));
+  }
+
+  #setLate(isLate: boolean): void {
+    if (isLate === this.#isLate) return;
+    this.#isLate = isLate;
+    this.#onLateChange();
   }
 
   /** The server chooses the first definition, and the page then stays with it. */
-  #renderChoice({ names, shown }: NonNullable<Listing['definitions']>): void {
-    const select = byId<HTMLSelectElement>('definition');
-    renderEach(
-      select,
-      names,
-      () => element('option'),
-      (option, name) => {
-        option.setAttribute('value', name);
-        setText(option, name);
-      },
+  #renderChoice({ names, shown, indexes = [] }: NonNullable<Listing['definitions']>): void {
+    renderOptions(
+      'definition',
+      names.map((name) => ({ key: name, label: name })),
+      shown,
     );
-    select.value = shown;
+    renderOptions('index', [{ key: '', label: 'none' }, ...indexes], this.#parameters.get('index') ?? '');
+    if (shown === '' || this.#parameters.get('definition') === shown) return;
     this.#parameters.set('definition', shown);
+    history.replaceState(this.#trail, '', this.#hash);
   }
 
   #render({ tables, next, definitions }: Listing, error: string): void {
     if (definitions !== undefined) this.#renderChoice(definitions);
-    this.#loading = undefined;
     this.#next = next;
     byId('tables').ariaBusy = null;
     renderEach(byId('tables'), tables, createTable, renderTable);
@@ -126,4 +159,19 @@ export class Lists {
     byId('previous').ariaDisabled = `${this.#trail.length === 0}`;
     byId('next').ariaDisabled = `${next === undefined}`;
   }
+}
+
+function renderOptions(id: string, choices: readonly { key: string; label: string }[], chosen: string): void {
+  const select = byId<HTMLSelectElement>(id);
+  renderEach(
+    select,
+    choices,
+    () => element('option'),
+    (option, { key, label }) => {
+      option.setAttribute('value', key);
+      setText(option, label);
+    },
+  );
+  // Setting it again would disturb a menu that is open.
+  if (select.value !== chosen) select.value = chosen;
 }

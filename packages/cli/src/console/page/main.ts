@@ -5,14 +5,16 @@ import { historyMax, type Update } from './messages.ts';
 import { renderOverview } from './overview.ts';
 
 const modeLabels = { demo: 'Demo', write: 'Changes allowed', 'read-only': 'Read-only' };
+const linkLabels = { live: 'Live', waiting: 'Waiting for data', lost: 'Disconnected' };
 const { dataset } = document.body;
-const lists = new Lists();
+const lists = new Lists(showLink);
 let latest: Update | undefined;
 
 function render(): void {
   if (latest === undefined || document.hidden) return;
-  const { mode, title } = latest.overview;
+  const { mode, title, isOnStore } = latest.overview;
   dataset['mode'] = mode;
+  document.body.toggleAttribute('data-store', isOnStore);
   setText(byId('mode'), modeLabels[mode]);
   setText(byId('title'), title);
   if (dataset['view'] === 'overview') renderOverview(latest);
@@ -28,18 +30,19 @@ function showView(): void {
   render();
 }
 
-function showLink(state: 'live' | 'lost'): void {
+function showLink(): void {
+  const state = updates.readyState !== EventSource.OPEN ? 'lost' : lists.isLate ? 'waiting' : 'live';
   dataset['link'] = state;
-  setText(byId('link'), state === 'live' ? 'Live' : 'Disconnected');
+  setText(byId('link'), linkLabels[state]);
 }
 
 const updates = new EventSource('updates');
 updates.onopen = () => {
   // Each connection begins with the whole history.
   latest = undefined;
-  showLink('live');
+  showLink();
 };
-updates.onerror = () => showLink('lost');
+updates.onerror = showLink;
 updates.onmessage = ({ data }) => {
   const { overview, samples, events }: Update = JSON.parse(data);
   latest = {

@@ -48,7 +48,12 @@ export interface Listing {
   /** The parameter `after` of the next page. */
   readonly next: string | undefined;
   /** For actors and workflows: the choices for the parameter `definition`. */
-  readonly definitions?: { readonly names: readonly string[]; readonly shown: string };
+  readonly definitions?: {
+    readonly names: readonly string[];
+    readonly shown: string;
+    /** The choices for the parameter `index`. */
+    readonly indexes?: readonly { readonly key: string; readonly label: string }[];
+  };
 }
 
 /** A node, with its replica of group 0. */
@@ -88,6 +93,8 @@ export interface Overview {
   /** Which cluster this is. */
   readonly title: string;
   readonly mode: 'demo' | 'write' | 'read-only';
+  /** A store has no members, terms or epochs to show. Its name is in `algorithm`. */
+  readonly isOnStore: boolean;
   readonly health: {
     readonly status: string;
     readonly problems: readonly string[];

@@ -33,6 +33,7 @@ export function renderOverview({ overview, samples, events }: Update): void {
 }
 
 function renderFigures({
+  isOnStore,
   health,
   leader,
   algorithm,
@@ -51,14 +52,16 @@ function renderFigures({
   const [label, tone] = healthLabels[health.status] ?? ['Checking', ''];
   const answering = members.filter(({ leads }) => leads !== undefined).length;
   const term = members.find(({ name }) => name === leader)?.log?.term;
-  figure('health', label, `${answering} of ${members.length} nodes answer`, tone);
+  const reach = isOnStore ? 'as the console finds it' : `${answering} of ${members.length} nodes answer`;
+  figure('health', label, reach, tone);
+  figure('store', algorithm, 'holds the data of all instances');
   figure(
     'leader',
     leader ?? 'None',
     leader === undefined ? 'of the default group' : `in ${reignName(algorithm).toLowerCase()} ${whole(term)}`,
   );
   figure('algorithm', algorithm, `in epoch ${whole(epoch)}`);
-  const isCut = groupCount > groups.rows.length;
+  const isCut = !isOnStore && groupCount > groups.rows.length;
   figure(
     'group-count',
     whole(groupCount),

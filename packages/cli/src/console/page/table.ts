@@ -51,11 +51,11 @@ export function renderTable(panel: HTMLElement, { title, columns, rows }: Table)
 
 /** The other cells say the same in words. */
 function renderSpan(cell: HTMLElement, { from, to, tone }: Span): void {
-  const bar = element('div', 'period');
+  if (cell.firstElementChild === null) cell.append(element('div', 'track', element('div', 'period')));
+  const bar = cell.querySelector('.period') as HTMLElement;
   bar.dataset['tone'] = tone;
   bar.style.marginLeft = `${100 * from}%`;
   bar.style.width = `${100 * (to - from)}%`;
-  cell.replaceChildren(element('div', 'track', bar));
 }
 
 function renderCell(cell: HTMLElement, text: string, link: Link | undefined): void {

@@ -1,12 +1,18 @@
 /** The page for durable actors: all definitions with the messages and actors of one, or one actor with its jobs. */
-import type { Cluster } from '@quorate/consensus';
-import { environmentOf } from '@quorate/consensus/internal';
+import type { Cluster } from '@quorate/cluster';
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import { CodedError } from '@quorate/core';
 import type { PendingMessage } from '@quorate/services';
-import { type ActorInspector, findRunningActors, type ShownActor } from '@quorate/services/internal';
+import {
+  type ActorInspector,
+  findRunningActors,
+  findWorkflows,
+  IndexInspector,
+  type ShownActor,
+} from '@quorate/services/internal';
 import {
   callOf,
   collectionLines,
-  jobsUnknownText,
   receiverOf,
   senderOf,
   totalCells,
@@ -18,11 +24,13 @@ import { counted } from '../../layout.ts';
 import { shortened, timeText, whole } from '../../short-text.ts';
 import type { Listing, Table } from '../page/messages.ts';
 import { code, limit, number } from './columns.ts';
+import { choicesOf, indexListing } from './index-tables.ts';
 import { awaitedJobsTable, type PageSource } from './jobs-page.ts';
 
 export async function actorsPage(source: PageSource, parameters: URLSearchParams): Promise<Listing> {
   const { cluster, canWrite } = source;
-  const { totals, unread, inspect } = await findRunningActors(cluster, { timeoutMs: 10_000 });
+  const running = await findRunningActors(cluster, { timeoutMs: 10_000 });
+  const { totals, unread, inspect } = running;
   const ranked = [...totals].sort(([, one], [, other]) => other.stuckMessages - one.stuckMessages);
   const title =
     ranked.length > limit ? `The first ${limit} of ${whole(ranked.length)} definitions` : 'Definitions';
@@ -33,18 +41,33 @@ export async function actorsPage(source: PageSource, parameters: URLSearchParams
       cells: [name, ...totalCells(counts, whole)],
     })),
   };
-  const name = parameters.get('definition') || ranked[0]?.[0];
-  if (name === undefined) return { tables: [definitions], next: undefined };
+  // Runs are actors too, but they have a page of their own, which lacks only their messages.
+  const firstName = async (): Promise<string | undefined> => {
+    const workflows = new Set((await findWorkflows(cluster, running)).map(({ workflow }) => workflow));
+    return ranked.find(([one, { stuckMessages }]) => stuckMessages > 0 || !workflows.has(one))?.[0];
+  };
+  const names = [...totals.keys()].sort();
+  const name = parameters.get('definition') || (await firstName());
+  if (name === undefined)
+    return { tables: [definitions], next: undefined, definitions: { names, shown: '' } };
 
   const inspector = await inspect(name);
-  const choice = { names: [...totals.keys()].sort(), shown: name };
+  const indexes = await IndexInspector.all(inspector.group, { timeoutMs: 10_000 });
+  const choice = { names, shown: name, indexes: choicesOf(indexes) };
+  const wanted = parameters.get('index');
+  if (wanted) {
+    const index = indexes.find(({ key }) => key === wanted);
+    if (index === undefined) throw new CodedError('ERR_NOT_FOUND', `${name} has no such index`, { name });
+    return { ...(await indexListing(name, index, parameters)), definitions: choice };
+  }
+
   const detailsOf = async (id: string): Promise<Table[]> => [
     ...(await jobTables(source, inspector, id)),
     ...(await entryTables(inspector, id)),
   ];
   const id = parameters.get('id');
   if (id) {
-    const actor = await actorsTable(inspector, name, [id]);
+    const actor = await actorsTable(inspector, name, [id], Number.POSITIVE_INFINITY);
     const title = shortened(
       `Actor ${name} ${typedJson(id)}${actor.rows.length > 0 ? '' : ' does not exist'}`,
     );
@@ -85,12 +108,17 @@ export async function rowTables(cluster: Cluster, prefix: string): Promise<Table
   return rows.length === 0 ? [] : [{ title, columns: [code('Definition')], rows: rows.slice(0, limit) }];
 }
 
-async function actorsTable(inspector: ActorInspector, name: string, ids: readonly string[]): Promise<Table> {
+async function actorsTable(
+  inspector: ActorInspector,
+  name: string,
+  ids: readonly string[],
+  lengthMax?: number,
+): Promise<Table> {
   const rows = ids.map(async (id): Promise<Table['rows']> => {
     const actor = await inspector.actor(id);
     if (actor === undefined) return [];
-    const collections = shortened(collectionLines(actor).join('\n'));
-    const cells = [id, shortened(typedJson(actor.state)), collections, timersText(actor)];
+    const collections = shortened(collectionLines(actor).join('\n'), lengthMax);
+    const cells = [id, shortened(typedJson(actor.state), lengthMax), collections, timersText(actor)];
     return [{ cells, links: { 0: { view: 'actors', definition: name, id } } }];
   });
   return {
@@ -102,7 +130,6 @@ async function actorsTable(inspector: ActorInspector, name: string, ids: readonl
 
 async function jobTables(source: PageSource, inspector: ActorInspector, id: string): Promise<Table[]> {
   const awaited = await inspector.jobs(limit, id);
-  if (awaited === undefined) return [{ title: jobsUnknownText, columns: [], rows: [] }];
   if (awaited.items.length === 0) return [];
   const title = shortened(`${awaited.hasMore ? `The first ${limit} jobs` : 'Jobs'} that ${id} awaits`);
   return [await awaitedJobsTable(source, title, awaited.items)];

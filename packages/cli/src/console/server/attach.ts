@@ -1,6 +1,6 @@
 /** The console of a cluster that other processes run. */
-import type { Cluster } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+import type { Cluster } from '@quorate/cluster';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { type DataFlags, withData } from '../../data/data-command.ts';
 import { runChangesOf } from './changes.ts';
 import { Feed } from './feed.ts';

@@ -1,6 +1,6 @@
 /** The actions that `--write` allows. */
-import type { Cluster } from '@quorate/consensus';
-import { optionInvalid } from '@quorate/core';
+import type { Cluster } from '@quorate/cluster';
+import { hasCode, optionInvalid } from '@quorate/core';
 import { Jobs, Kv } from '@quorate/services';
 import { findRunningActors } from '@quorate/services/internal';
 import { droppedText } from '../../data/actor-text.ts';
@@ -11,6 +11,8 @@ import { parseValue } from '../../data/typed-json.ts';
 
 /** By name. Each resolves with a sentence on its outcome. */
 export type Actions = Readonly<Record<string, (target: string, value: string) => Promise<string>>>;
+
+const transferAttemptsMax = 3;
 
 export function changesOf(cluster: Cluster): Actions {
   const limits = { timeoutMs: 10_000, signal: cluster.stopped };
@@ -37,13 +39,20 @@ export function changesOf(cluster: Cluster): Actions {
       return droppedText(inspector.name, await inspector.drop(Number(number)));
     },
     async transfer(node) {
-      await cluster.transferLeadership(node, limits);
-      return `Node ${node} has taken over the default group.`;
+      // The leader gives up after one election timeout, but a slow successor may still win. A repetition finds that out.
+      for (let attempt = 1; ; attempt++) {
+        try {
+          await cluster.transferLeadership(node, limits);
+          return `Node ${node} has taken over the default group.`;
+        } catch (error) {
+          if (attempt === transferAttemptsMax || !hasCode(error, 'ERR_NO_QUORUM')) throw error;
+        }
+      }
     },
   };
 }
 
-/** @param config the path of the configuration file */
+/** @param config the path of the configuration file, which is read only on a store */
 export function runChangesOf(cluster: Cluster, config: string): Actions {
   const limits = { timeoutMs: 10_000, signal: cluster.stopped };
   const ofRun = (change: RunChange) => async (name: string, id: string) =>

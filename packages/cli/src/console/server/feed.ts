@@ -1,5 +1,5 @@
 /** Keeps the recent samples and events, and sends them to the open pages. All pages share one series of samples. */
-import type { ClusterLogger } from '@quorate/consensus';
+import type { ClusterLogger } from '@quorate/cluster';
 import { shortened } from '../../short-text.ts';
 import { historyMax, type LoggedEvent, type Overview, type Sample, type Update } from '../page/messages.ts';
 import { reignName } from '../page/vocabulary.ts';
@@ -33,6 +33,8 @@ export class Feed {
 
   publish(overview: Overview, sample: Sample): void {
     const isDue = ({ elected }: UnsentEvent): boolean => (elected?.epoch ?? 0) <= overview.epoch;
+    // The leader on a store is only the console's own instance.
+    if (overview.isOnStore) this.#unsent = this.#unsent.filter(({ elected }) => elected === undefined);
     const events = this.#unsent.filter(isDue).map(({ elected, ...event }) => {
       if (elected === undefined) return event;
       const { term, epoch } = elected;

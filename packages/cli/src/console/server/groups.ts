@@ -1,5 +1,5 @@
 /** The groups of a cluster, and where their replicas are. Only the groups that are shown are surveyed. */
-import type { Observer } from '@quorate/consensus/internal';
+import type { Observer } from '@quorate/cluster/monitoring/observer';
 import { whole } from '../../short-text.ts';
 import type { Listing, Table } from '../page/messages.ts';
 

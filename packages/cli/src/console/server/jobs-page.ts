@@ -1,5 +1,5 @@
 /** The page for jobs: the queues with their jobs, or one job with the actor that awaits it. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError, messageOf, optionInvalid } from '@quorate/core';
 import type { AwaitedJob, JobInfo } from '@quorate/services';
 import type { Listings } from '@quorate/services/internal';

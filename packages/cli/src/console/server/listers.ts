@@ -1,5 +1,5 @@
 /** The pages for groups, actors, workflows, keys, locks, jobs and files, as tables of at most 50 rows. */
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import type { ListedLock } from '@quorate/services';
 import { type ListedRange, Listings } from '@quorate/services/internal';
 import { typedJson } from '../../data/typed-json.ts';

@@ -1,6 +1,6 @@
 /** Measures a cluster for the overview: one message to each node for each sample, however many groups and pages there are. */
-import type { Cluster } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+import type { Cluster } from '@quorate/cluster';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
 import type { Member, Overview, Sample } from '../page/messages.ts';
 import { type Answers, type GroupList, groupTable, type SurveyedGroup, surveyed } from './groups.ts';
 import { MessageCounts } from './message-counts.ts';
@@ -76,14 +76,7 @@ export class Sampler {
 
   #members(first: SurveyedGroup, answers: Answers): Measured['members'] {
     const nodes = Object.entries(this.#cluster.status().nodes);
-    for (const [name, { term, appliedIndex }] of nodes) {
-      // The status reports stand in for the survey of a node of an earlier release.
-      const reported = term === 0 ? undefined : { reign: term, appliedIndex };
-      const position = first.replicas.get(name) ?? reported;
-      if (position !== undefined) this.#positions.set(name, position);
-    }
-    const commitIndex =
-      first.replicas.size > 0 ? first.commitIndex : Math.max(...nodes.map(([, node]) => node.commitIndex));
+    for (const [name, position] of first.replicas) this.#positions.set(name, position);
     return nodes.map(([name, { role: reported, address }]) => {
       const answer = answers.get(name);
       const metrics = typeof answer === 'string' ? undefined : answer;
@@ -98,7 +91,7 @@ export class Sampler {
         log: position && {
           term: position.reign,
           applied: position.appliedIndex,
-          lag: Math.max(0, commitIndex - position.appliedIndex),
+          lag: Math.max(0, first.commitIndex - position.appliedIndex),
         },
         leads: metrics?.leaders,
         syncMs: metrics && before && syncs > 0 ? (metrics.syncs.totalMs - before.syncsMs) / syncs : undefined,

@@ -1,6 +1,6 @@
 /** Connects the parts of the console, and samples the cluster until it is told to end. */
-import type { Cluster } from '@quorate/consensus';
-import { observerOf } from '@quorate/consensus/internal';
+import type { Cluster } from '@quorate/cluster';
+import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { optionInvalid } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { shortened } from '../../short-text.ts';
@@ -8,6 +8,7 @@ import type { Action, Member, Overview, Sample } from '../page/messages.ts';
 import { type Actions, changesOf } from './changes.ts';
 import type { Feed } from './feed.ts';
 import { GroupList } from './groups.ts';
+import { currentHealth, unknownHealth } from './health.ts';
 import { errorLine, listen } from './http.ts';
 import { listersOf } from './listers.ts';
 import { type Measured, Sampler } from './sampler.ts';
@@ -35,7 +36,6 @@ export interface Subject extends Pick<Overview, 'title' | 'mode' | 'latencyNames
 
 const checkEveryMs = 2_000;
 const problemsMax = 10;
-const unknownHealth: Overview['health'] = { status: 'unknown', problems: [], warnings: [] };
 
 /** @throws CodedError ERR_LISTEN_FAILED; ERR_STOPPED if the cluster stops first */
 export async function serveConsole(subject: Subject, { port, signal, onListening }: Serving): Promise<void> {
@@ -59,13 +59,12 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
     const measured = await sampler.measure(0.8 * sampleEveryMs);
     const { sample, members, algorithm, ...rest } = measured;
     const latencyMs = await subject.latencyMs(measured);
-    // A check takes seconds to notice what a sample has already seen.
-    const isOutdated = health.status === 'ok' && members.some(({ leads }) => leads === undefined);
     const overview = {
       ...rest,
       title,
       mode,
-      health: isOutdated ? unknownHealth : health,
+      isOnStore: cluster.isOnStore,
+      health: currentHealth(health, members, measured.leader),
       latencyNames,
       algorithm: subject.algorithmName(algorithm),
       members: members.map((member) => ({ ...member, ...subject.controlsOf(member) })),

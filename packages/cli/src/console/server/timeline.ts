@@ -2,9 +2,10 @@
 import type { WorkflowEvent } from '@quorate/services';
 import type { ShownRun } from '@quorate/services/internal';
 import { durationText, eventNote } from '../../data/run-text.ts';
-import { whole } from '../../short-text.ts';
+import { shortened, whole } from '../../short-text.ts';
 import type { Link, Span, Table } from '../page/messages.ts';
 import { code, number } from './columns.ts';
+import { type HistoryPage, isStart, pausePrefix } from './history-page.ts';
 
 interface Activity {
   readonly name: string;
@@ -23,30 +24,34 @@ const tones: Readonly<Record<string, Span['tone']>> = {
   completed: 'lead',
   notified: 'lead',
   failed: 'bad',
+  stuck: 'bad',
+  running: 'warn',
   waiting: 'warn',
   cancelling: 'warn',
   cancelled: 'warn',
 };
 
-/** @param from the position of the first of the events */
-export function timelineOf(
-  run: ShownRun,
-  events: readonly WorkflowEvent[],
-  from: number,
-  nowMs: number,
-): Table {
-  const isLast = from + events.length >= run.entries;
-  const isOpen = isLast && run.endedAtMs === undefined;
-  const endMs = Math.max(isOpen ? nowMs : 0, ...events.map(({ atMs }) => atMs));
-  const activities = activitiesOf(events, endMs, isOpen ? 'waiting' : isLast ? 'abandoned' : 'continues').map(
-    (activity) =>
-      isDropped(run, activity) ? { ...activity, outcome: 'dropped', tookMs: undefined } : activity,
+const isStep = (name: string): boolean => /^(undo of )?step /.test(name);
+const endOf = ({ fromMs, tookMs = 0 }: Activity): number => fromMs + tookMs;
+
+export function timelineOf(run: ShownRun, page: HistoryPage, nowMs: number): Table {
+  const { from, to, events, hasAllEnds } = page;
+  const isLast = to >= run.entries;
+  const isOpen = run.endedAtMs === undefined;
+  const lastMs = Math.max(run.startedAtMs, ...events.map(({ atMs }) => atMs));
+  const untilMs = hasAllEnds ? Math.max(lastMs, run.endedAtMs ?? nowMs) : lastMs;
+  const unfinished = hasAllEnds ? (isOpen ? 'waiting' : 'abandoned') : 'continues';
+  const recorded = activitiesOf(events, untilMs, unfinished).map((activity) =>
+    isDropped(run, activity) ? { ...activity, outcome: 'dropped', tookMs: undefined } : activity,
   );
+  const activities = withNoticeWaits(recorded, events);
+  if (isLast && isOpen) addUnrecorded(activities, run, lastMs, untilMs);
+  const endMs = Math.max(lastMs, ...activities.map(endOf));
   const startMs = Math.max(run.startedAtMs, Math.min(endMs, ...activities.map(({ fromMs }) => fromMs)));
   // The worker has measured a step with its own clock, so the step may seem to begin before the run.
   const shareAt = (atMs: number): number => Math.max(0, atMs - startMs) / Math.max(1, endMs - startMs);
   const offsetAt = (atMs: number): string => `+${durationText(Math.max(0, atMs - run.startedAtMs))}`;
-  const part = `, entries ${whole(from + 1)} to ${whole(from + events.length)} of ${whole(run.entries)}`;
+  const part = `, entries ${whole(from + 1)} to ${whole(to)} of ${whole(run.entries)}`;
   return {
     title: `Timeline${from === 0 && isLast ? '' : part}`,
     columns: [
@@ -54,7 +59,7 @@ export function timelineOf(
       { name: 'Outcome' },
       number('Start'),
       number('Duration'),
-      { name: `${offsetAt(startMs)} to ${isOpen ? 'now' : offsetAt(endMs)}`, kind: 'span' },
+      { name: `${offsetAt(startMs)} to ${isOpen && endMs >= nowMs ? 'now' : offsetAt(endMs)}`, kind: 'span' },
       code('Details'),
     ],
     rows: activities.map(({ name, outcome, fromMs, tookMs, note, link }) => ({
@@ -78,19 +83,71 @@ function isDropped({ status, waitingFor }: ShownRun, { name, outcome }: Activity
 function activitiesOf(events: readonly WorkflowEvent[], endMs: number, unfinished: string): Activity[] {
   const byKey = new Map<string | number, Activity>();
   const begin = (name: string, fromMs: number, note: string, link?: Link) =>
-    byKey.set(name, { name, outcome: unfinished, fromMs, tookMs: endMs - fromMs, note, link });
+    byKey.set(name, {
+      name,
+      outcome: unfinished === 'waiting' && isStep(name) ? 'running' : unfinished,
+      fromMs,
+      tookMs: endMs - fromMs,
+      note,
+      link,
+    });
   for (const [position, event] of events.entries()) {
     const { name, type: outcome, atMs, tookMs } = event;
     const [begun, note] = [byKey.get(name), eventNote(event)];
     if (begun !== undefined) {
       const notes = [begun.note, note].filter(Boolean);
       byKey.set(name, { ...begun, outcome, tookMs: atMs - begun.fromMs, note: notes.join(': ') });
-    } else if (outcome === 'started' && name !== 'run') begin(name, atMs, note, linkOf(event));
+    } else if (isStart(event)) begin(name, atMs, note, linkOf(event));
     else byKey.set(position, { name, outcome, fromMs: atMs - (tookMs ?? 0), tookMs, note, link: undefined });
-    // The pause before a retry has no entry for its start.
-    if (outcome === 'failed' && event.dueAtMs !== undefined) begin(`sleep after ${name}`, atMs, '');
   }
   return [...byKey.values()];
+}
+
+/**
+ * The history has no entry for the start of a wait for a notice, so its bar begins at the entry before it. A notice that
+ * arrives while the run is busy with something else has not been waited for.
+ */
+function withNoticeWaits(activities: readonly Activity[], events: readonly WorkflowEvent[]): Activity[] {
+  return activities.map((activity) => {
+    const { name, outcome, fromMs: atMs } = activity;
+    if (outcome !== 'notified') return activity;
+    const isBusy = activities.some(
+      (other) => other.outcome !== 'abandoned' && other.fromMs < atMs && endOf(other) > atMs,
+    );
+    const previous = events[events.findIndex((event) => event.name === name) - 1];
+    if (isBusy || previous === undefined) return activity;
+    return { ...activity, fromMs: previous.atMs, tookMs: atMs - previous.atMs };
+  });
+}
+
+/** Adds what an open run has been doing since its last entry, which only its state tells. */
+function addUnrecorded(activities: Activity[], run: ShownRun, fromMs: number, nowMs: number): void {
+  const add = (name: string, outcome: string, note = ''): void => {
+    const begun = activities.find((one) => one.name === name && one.outcome === 'running');
+    const row = { name, fromMs, tookMs: nowMs - fromMs, link: undefined, ...begun, outcome, note };
+    if (begun === undefined) activities.push(row);
+    else activities[activities.indexOf(begun)] = row;
+  };
+  for (const name of run.waitingFor) if (name.startsWith('notice ')) add(name, 'waiting');
+  if (run.status === 'stuck') {
+    const { problem = '', stuckUndo } = run;
+    // The last attempt of a step that makes its run stuck is not recorded, but the problem begins with its name.
+    const step = /^step .*? #\d+(, attempt \d+)?(?= keeps failing| was in flight)/.exec(problem)?.[0];
+    add(stuckUndo ?? step ?? 'run', 'stuck', shortened(problem));
+  }
+  if (run.status !== 'running') return;
+  const retries = activities
+    .filter(({ name, outcome }) => name.startsWith(pausePrefix) && outcome === 'completed')
+    .map(({ name }) => nextAttemptOf(name.slice(pausePrefix.length)))
+    .filter((name) => !activities.some((one) => one.name === name));
+  for (const name of run.isCancelled ? [] : retries) add(name, 'running');
+  if (!activities.some(({ outcome }) => outcome === 'running'))
+    add('next step', 'running', 'A step without an undo gets its name here when its first attempt ends.');
+}
+
+function nextAttemptOf(name: string): string {
+  const [, step, attempt = 1] = /^(.*?)(?:, attempt (\d+))?$/s.exec(name) ?? [];
+  return `${step}, attempt ${Number(attempt) + 1}`;
 }
 
 function linkOf({ name, target }: WorkflowEvent): Link | undefined {

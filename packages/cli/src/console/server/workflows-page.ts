@@ -12,6 +12,7 @@ import { runFields, runNote, statuses, statusText } from '../../data/run-text.ts
 import { timeText, whole } from '../../short-text.ts';
 import type { Button, Link, Listing, Table } from '../page/messages.ts';
 import { code, limit, number, offsetOf } from './columns.ts';
+import { readHistoryPage } from './history-page.ts';
 import type { PageSource } from './jobs-page.ts';
 import { timelineOf } from './timeline.ts';
 
@@ -89,7 +90,7 @@ async function oneRun(
       tables: [{ title: 'The run does not exist, or is no longer kept', columns: [], rows: [] }],
       next: undefined,
     };
-  const [values, events] = await Promise.all([inspector.values(run), inspector.history(run, from, limit)]);
+  const [values, page] = await Promise.all([inspector.values(run), readHistoryPage(inspector, run, from)]);
   const fields: Table = {
     title: 'Run',
     columns: [{ name: 'Field' }, code('Value')],
@@ -100,7 +101,7 @@ async function oneRun(
     })),
   };
   const next = from + limit < run.entries ? `${from + limit}` : undefined;
-  return { tables: [fields, timelineOf(run, events, from, Date.now())], next };
+  return { tables: [fields, timelineOf(run, page, Date.now())], next };
 }
 
 function filterOf(parameters: URLSearchParams): RunFilter {

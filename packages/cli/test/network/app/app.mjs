@@ -3,10 +3,13 @@
  * types. It is copied into each release, so that `quorate` is that release.
  */
 import { readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
 import { Cluster } from 'quorate';
 import { DurableActors, Files, Jobs, Kv, Locks } from 'quorate/services';
 import { Database } from 'quorate/sql';
+import order from './orders.mjs';
 import tally from './tally.mjs';
+import { openTrips } from './trips.mjs';
 
 process.once('disconnect', () => process.exit(1));
 
@@ -28,8 +31,10 @@ const cluster =
     ? await Cluster.connect({ ...options, ...patient, log })
     : await Cluster.start({
         ...options,
-        stateMachine: new URL(options.stateMachine),
-        stateMachines: { tally: new URL('./tally.mjs', import.meta.url) },
+        stateMachine: pathToFileURL(options.stateMachine),
+        stateMachines: Object.fromEntries(
+          Object.entries(options.stateMachines).map(([name, path]) => [name, pathToFileURL(path)]),
+        ),
         log,
       });
 // A member on a blank disk waits here until it has been given a vote.
@@ -45,11 +50,10 @@ await db.run(
   patient,
 );
 const heldLocks = new Map();
-/** They are opened at their first use, because 0.2.0 cannot load their modules. */
+/** They are opened at their first use, because only one test needs their groups. */
 let orders;
 let trips;
-const openOrders = async (jobs) =>
-  DurableActors.open(cluster, 'orders', (await import('./orders.mjs')).default, { ...patient, jobs });
+const openOrders = (jobs) => DurableActors.open(cluster, 'orders', order, { ...patient, jobs });
 
 /** Up to three blocks, each of which names the value. */
 const contentOf = (value) => Buffer.alloc(100 + ((value * 7_919) % 90_000), `${value};`);
@@ -157,7 +161,7 @@ const functions = {
     return outcomes.map(({ value, reason }) => value ?? reason.code);
   },
   async travel(id, options, call) {
-    trips ??= import('./trips.mjs').then(({ openTrips }) => openTrips(cluster, { ...patient, ...options }));
+    trips ??= openTrips(cluster, { ...patient, ...options });
     const run = (await trips).at(id, call);
     await run.start();
     return run.result();

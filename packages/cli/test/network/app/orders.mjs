@@ -1,14 +1,16 @@
 /** A durable actor without `version`, whose format follows the releases of Quorate. */
+import { defineRejection } from 'quorate/core';
 import { defineDurableActor } from 'quorate/services';
+
+const Declined = defineRejection('DECLINED');
 
 export default defineDurableActor({
   state: { count: 0 },
   tasks: { ship: new URL('./ship.mjs', import.meta.url) },
   methods: {
     place: ({ state }) => ++state.count,
-    /** The error of a validator becomes a rejection. The oldest releases lack `defineRejection`. */
     decline({ state }) {
-      throw Object.assign(new Error(`declined at ${state.count}`), { issues: [{ message: 'declined' }] });
+      throw new Declined(`declined at ${state.count}`);
     },
     /** Places the order after a message to another group, its reply, and a job. */
     ship: ({ id, send }) => send('parcels', id, { reply: 'packed' }).place(),

@@ -1,4 +1,4 @@
-/** Traces every call of this process with OpenTelemetry's SDK. Only the working tree can load it. */
+/** Traces every call of this process with OpenTelemetry's SDK. */
 import * as otel from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import { enableTracing } from 'quorate/services';

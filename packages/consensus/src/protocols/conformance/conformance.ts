@@ -47,7 +47,7 @@ export interface ConformanceCase {
   readonly skip?: boolean;
   /**
    * Checks the property in virtual time. This can take a few seconds of real time.
-   * @throws {@link ConformanceFailure} if the protocol violates it.
+   * @throws `ConformanceFailure` if the protocol violates it.
    */
   readonly run: () => void;
 }

@@ -95,7 +95,7 @@ export function onCatchUpRequest(state: MultiPaxosState, from: NodeId, request: 
 }
 
 /**
- * A follower of 0.1.0 repeats its request on every heartbeat, and the answers would fill a slow link. So a page gets twice
+ * The answers to a follower that repeats its request could fill a slow link. So a page gets twice
  * the time that the last one took, but no more than the slowest link needs for it.
  */
 function mayBeInFlight({ log, nowMs, options }: MultiPaxosState, pages: PageWindow): boolean {

@@ -19,7 +19,7 @@ export interface PreVoteRequest {
 
 export interface PreVoteReply {
   readonly type: 'pre-vote-reply';
-  /** Granted: the term that was asked for. Denied: the voter's own term, for the asker to catch up. */
+  /** Granted: the term that was asked for. Denied: the voter's own term, for the requester to catch up. */
   readonly term: Term;
   readonly granted: boolean;
 }

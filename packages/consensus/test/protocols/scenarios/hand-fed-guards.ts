@@ -1,5 +1,5 @@
 /**
- * The guards that only a hand-fed message shows, each with the way to take it out. `hand-fed.test.ts` has the messages.
+ * The guards that only a hand-fed message shows, each with the way to take it out. `hand-fed.mocking.test.ts` has the messages.
  *
  * 3. A shorter append arrives late (akka-raft #66, hashicorp/raft #113).
  * 4. An empty append carries a commit index beyond the matched entries (copycat #265).

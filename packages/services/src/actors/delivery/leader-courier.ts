@@ -1,15 +1,9 @@
 /** The courier of one outbox on the node that leads its group. It also tells that group which receivers are full. */
 import { isDeepStrictEqual } from 'node:util';
-import type { BackgroundHost } from '@quorate/consensus/internal';
+import type { BackgroundHost } from '@quorate/consensus/state/background-work';
 import { pause } from '@quorate/core/internal';
 import { repeat } from '../../client/repeat.ts';
-import {
-  type ActorGroup,
-  type Backlog,
-  actorCommandKind as kind,
-  type OutgoingPage,
-  pagedActorsVersion,
-} from '../message.ts';
+import { type ActorGroup, type Backlog, actorCommandKind as kind, type OutgoingPage } from '../message.ts';
 import type { GroupState } from '../replicated/group-state.ts';
 import type { Outgoing } from '../replicated/mail.ts';
 import { noLoad } from '../replicated/message-queue.ts';
@@ -93,7 +87,7 @@ export class LeaderCourier {
   async #deliver(page: OutgoingPage): Promise<boolean> {
     const { name, signal } = this.#host;
     if (this.#wasRejected && (await this.#readBacklog()).isFull) return false;
-    // The page cannot carry them, because the couriers of earlier releases spread it into this command.
+    // The page cannot carry them, because it is spread into this command.
     const traces = this.#host.state().mail.traces.fieldFor(page[1]);
     const command = [kind.accept, name, ...page, this.#backlog.stuck, ...traces];
     const isAccepted = await this.#callTarget((target) => target.propose(command, { signal }));
@@ -103,10 +97,8 @@ export class LeaderCourier {
     return isAccepted === true;
   }
 
-  /** Under an earlier version, the leader of the receiving group may be of a release that rejects the query. */
   async #readBacklog(): Promise<Backlog> {
     const { name, signal } = this.#host;
-    if (this.#host.version() < pagedActorsVersion) return noBacklog;
     const backlog = await this.#callTarget((target) => target.query(['backlog', name], { signal }));
     this.#backlog = (backlog as Backlog | undefined) ?? noBacklog;
     return this.#backlog;

@@ -1,10 +1,7 @@
 /** Finds the queues of a group whose oldest message or job does not move. An idle group needs no timer. */
-import {
-  type BackgroundHost,
-  describeStalledJob,
-  describeStalledMessage,
-  stallMs,
-} from '@quorate/consensus/internal';
+
+import { describeStalledJob, describeStalledMessage, stallMs } from '@quorate/cluster/format/actor-stalls';
+import type { BackgroundHost } from '@quorate/consensus/state/background-work';
 import { pause } from '@quorate/core/internal';
 import type { GroupState } from '../replicated/group-state.ts';
 

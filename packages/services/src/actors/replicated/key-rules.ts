@@ -7,7 +7,7 @@ import type { Answer, IdempotencyKeys } from './pages/idempotency-keys.ts';
 
 export type KnownKeys = Pick<IdempotencyKeys, 'get'>;
 
-/** Undefined while the group has not reached `version`, because a replica may then run a release that lacks it. */
+/** Undefined while the group has not reached `version`, whose entries have to be replayed without it. */
 export type KeysFrom = (version: number) => KnownKeys | undefined;
 
 /**

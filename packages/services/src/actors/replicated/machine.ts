@@ -1,15 +1,12 @@
 /** Presents durable actors as an ordinary state machine, which is all that nodes, backups and the simulation see. */
 
 import type { CommandContext, StateMachine } from '@quorate/consensus';
-import {
-  type BuiltIn,
-  builtInKey,
-  checkCommandKey,
-  keepsDictionaries,
-  wallTimeKey,
-} from '@quorate/consensus/internal';
+import { keepsDictionaries } from '@quorate/consensus/format/level';
+import type { BuiltIn } from '@quorate/consensus/state/built-in';
+import { builtInKey, checkCommandKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { messageOf, optionInvalid } from '@quorate/core';
 import type { Handlers } from '../handlers.ts';
+import { backfilledOf } from '../indexes/index-head.ts';
 import { type ActorCommand, type ActorQuery, actorCommandKind } from '../message.ts';
 import { isWorkflow } from '../workflow-marks.ts';
 import type { Actor } from './actor-table.ts';
@@ -48,9 +45,14 @@ export function createMachine(handlers: Handlers, initialState: PackedState): Ac
         },
       }),
       actorTotals() {
-        const { actors, outbox, mail } = scheduler.state;
+        const { actors, outbox, mail, indexes } = scheduler.state;
+        const backfilled = backfilledOf(indexes?.heads ?? []);
         const troubledRuns = hasRuns ? countTroubledRuns(actors, mail) : undefined;
-        return { ...countsOf(actors, outbox, mail), ...(troubledRuns && { troubledRuns }) };
+        return {
+          ...countsOf(actors, outbox, mail),
+          ...(troubledRuns && { troubledRuns }),
+          ...(backfilled !== undefined && { backfilled }),
+        };
       },
       state: () => scheduler.state,
       adopt(state) {

@@ -2,7 +2,7 @@
  * The time of the actors under a prefix. As in the log, it comes from the clocks of the instances, and is never before that
  * of a commit that has been read, unless most clocks were set back. The clock of the database has no say.
  */
-import type { RowHost } from '@quorate/consensus/internal';
+import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
 import { WallTime } from '../../state/wall-time.ts';
 
 export interface Moment extends Pick<WallTime, 'nowMs' | 'startMs'> {

@@ -2,7 +2,9 @@
  * The limits on the messages and jobs of one sending definition. It counts what waits after it has added a hundredth of a
  * limit, and regularly while a limit is near. So each instance may exceed a limit by what it adds between two counts.
  */
-import type { RowBacklog, RowContents, RowHost } from '@quorate/consensus/internal';
+
+import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
+import type { RowBacklog, RowContents } from '@quorate/cluster/store/format/row-contents';
 import type { Load } from '../message.ts';
 import type { ProposerState } from '../proposer/proposer-state.ts';
 import { uncountedMax } from '../replicated/inbox.ts';

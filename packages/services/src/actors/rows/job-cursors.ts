@@ -2,7 +2,9 @@
  * Where an outbox begins to search for new and for awaited jobs. The rows of earlier jobs stay in the index for as long as
  * anybody holds a snapshot, and a search from its start would pass all of them.
  */
-import type { JobCursor, JobMoves, JobsReading, RowPollResult } from '@quorate/consensus/internal';
+
+import type { RowPollResult } from '@quorate/cluster/store/format/actor-rows';
+import type { JobCursor, JobMoves, JobsReading } from '@quorate/cluster/store/format/row-contents';
 
 /** Moving the cursor takes a commit, so it stays until this many jobs have been relayed. */
 const lagMax = 128;

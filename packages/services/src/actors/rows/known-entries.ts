@@ -1,6 +1,7 @@
 /** The parts of an actor's collections that have been read from the database, all as of one tag. */
+
+import type { RowCollections, RowSpan } from '@quorate/cluster/store/format/row-contents';
 import { SortedMap } from '@quorate/consensus';
-import type { RowCollections, RowSpan } from '@quorate/consensus/internal';
 import type { StoredCollections } from '../proposer/proposer-state.ts';
 import type { PackedState } from '../replicated/packed-state.ts';
 import { type Bytes, beyond, textKey } from '../replicated/pages/bytes.ts';

@@ -5,7 +5,9 @@
  * A cursor is only a hint. Whatever this instance commits later has a higher number than all that it has seen, and every
  * other lane is claimed by some poll, which says where it is, or is parked behind one that is.
  */
-import type { MailCursor, RowHost } from '@quorate/consensus/internal';
+
+import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
+import type { MailCursor } from '@quorate/cluster/store/format/row-contents';
 
 /** The receivers that were loaded in some seconds, and the highest number that these loads have found. */
 interface Period {

@@ -1,13 +1,13 @@
 /** Claims the due wakes and lanes of all definitions, sweeps them and looks for their jobs, with one statement at a time. */
 import { createHash } from 'node:crypto';
 import {
-  type MailCursor,
   type RowClaims,
   type RowHost,
   type RowPoll,
   type RowPollResult,
   rowClaimsPerPoll,
-} from '@quorate/consensus/internal';
+} from '@quorate/cluster/store/format/actor-rows';
+import type { MailCursor } from '@quorate/cluster/store/format/row-contents';
 import { messageOf } from '@quorate/core';
 import { textKey, textOf } from '../replicated/pages/bytes.ts';
 import type { AgreedTime } from './agreed-time.ts';

@@ -1,6 +1,7 @@
 /** How timers, answers to idempotency keys, messages and jobs are kept in their columns. This is a stored format. */
 import { createHash } from 'node:crypto';
-import type { ActorRow, RowPost } from '@quorate/consensus/internal';
+import type { RowPost } from '@quorate/cluster/store/format/row-contents';
+import type { ActorRow } from '@quorate/cluster/store/format/row-views';
 import type { StoredValue } from '../../format/value.ts';
 import type { Message, OutboxJob, ReplyTo } from '../message.ts';
 import { type Actor, noTimers, type PendingTimer } from '../replicated/actor-table.ts';

@@ -3,7 +3,7 @@
  * outcome expires after a second. But a load takes whole lanes in the order of their first messages, so other lanes can
  * fill it as soon as the earlier messages of this one are gone. The loads then begin at the slow message.
  */
-import type { MailCursor } from '@quorate/consensus/internal';
+import type { MailCursor } from '@quorate/cluster/store/format/row-contents';
 import type { View } from './view.ts';
 
 export class SlowMail {

@@ -1,5 +1,5 @@
 /** Runs a step whenever it is asked for, one at a time. */
-import type { RowHost } from '@quorate/consensus/internal';
+import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
 import type { Timer } from '@quorate/core';
 
 export class Steps {

@@ -2,7 +2,9 @@
  * The actors whose timers or messages wait for a round. Each sort has its own room, so its backlog does not stop the other.
  * Those that wait for the thread of a slow handler take neither room, and are loaded only when they can get one.
  */
-import { type MailCursor, rowClaimMs } from '@quorate/consensus/internal';
+
+import { rowClaimMs } from '@quorate/cluster/store/format/actor-rows';
+import type { MailCursor } from '@quorate/cluster/store/format/row-contents';
 import { handlerOf, type Run } from '../thread/ban-list.ts';
 import type { Need } from './loader.ts';
 import { earlierOf } from './mail-cursors.ts';

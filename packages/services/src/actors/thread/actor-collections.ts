@@ -4,7 +4,7 @@ import { invalid } from '../../format/limits.ts';
 import { collectionsByName } from '../collection.ts';
 import { type Handlers, synchronousOnly } from '../handlers.ts';
 import { AwaitedUpgrade, runAgain } from '../message.ts';
-import type { TurnCollections } from '../replicated/turn.ts';
+import type { TurnCollections } from '../replicated/handler-run.ts';
 import { changedRowsMax, overLimit } from '../turn-size.ts';
 import { LayeredRows, type Rows, Writes, type Written } from '../writes.ts';
 import { askedRows, type RowsCall } from './asked-rows.ts';

@@ -1,9 +1,12 @@
 /** One collection as a handler sees it. Its changes stay in a layer of their own, so a turn that fails leaves nothing to undo. */
+import { checkOptionNames } from '@quorate/consensus/client/waiting-call';
+import { isRecord } from '@quorate/core/internal';
 import { checkWhole, invalid } from '../../format/limits.ts';
 import type { Collection } from '../collection.ts';
 import { packState, unpackState } from '../replicated/packed-state.ts';
 import {
   type Bytes,
+  boundsIn,
   boundsOf,
   type CollectionKey,
   decodeKey,
@@ -106,7 +109,7 @@ export class TurnCollection implements Collection {
     const excess = keep === undefined ? Number.POSITIVE_INFINITY : this.size - keep;
     if (excess <= 0) return false;
     let [count, bytes, end, hasMore] = [0, 0, '', false];
-    for (const [key, value] of this.#entries(undefined, before, false)) {
+    for (const [key, value] of this.#entries(boundsOf(undefined, before), false)) {
       hasMore = count === prunedRowsMax || bytes >= prunedBytesMax || this.#stallsAt(key);
       if (hasMore) break;
       this.#write([key, null], -1);
@@ -134,18 +137,18 @@ export class TurnCollection implements Collection {
 
   range(from?: unknown, to?: unknown): IterableIterator<[CollectionKey, unknown]> {
     this.#host.requireUsable(this.#name);
-    return this.#decoded(this.#entries(from, to, false));
+    return this.#decoded(this.#entries(boundsOfRange(from, to), false));
   }
 
   reverseRange(from?: unknown, to?: unknown): IterableIterator<[CollectionKey, unknown]> {
     this.#host.requireUsable(this.#name);
-    return this.#decoded(this.#entries(from, to, true));
+    return this.#decoded(this.#entries(boundsOfRange(from, to), true));
   }
 
-  #entries(from: unknown, to: unknown, isReverse: boolean): Generator<Entry, undefined> {
+  #entries(bounds: [Bytes, Bytes], isReverse: boolean): Generator<Entry, undefined> {
     this.#gaps ??= new Gaps();
     const [gaps, sets] = [this.#gaps, this.#sets];
-    const [low, high] = gaps.narrowed(...boundsOf(from, to), isReverse);
+    const [low, high] = gaps.narrowed(...bounds, isReverse);
     return reportingFirst(this.#rows.range(low, high, isReverse), (first) => {
       // The range does not show what was set after its creation.
       if (this.#sets !== sets) return;
@@ -190,14 +193,28 @@ function* reportingFirst(
   yield* entries;
 }
 
+const rangeOptionNames = ['prefix', 'from', 'to'];
+
+/** A missing prefix must not select the entries of everybody. */
+function boundsOfRange(first: unknown, second: unknown): [Bytes, Bytes] {
+  if (!isRecord(first)) return boundsOf(first, second);
+  if (first['prefix'] === undefined || second !== undefined)
+    throw invalid(
+      'key',
+      first,
+      'a number, a string or an array of these, or { prefix, from, to } as the only argument',
+    );
+  checkOptionNames(first, rangeOptionNames);
+  return boundsIn(first);
+}
+
 /** A missing bound must not be taken for an open end, which would delete everything. */
 function checkedPruneOptions(options: unknown): { keep: number | undefined; before: unknown } {
   const { keep, before, ...others } = Object(options) as Record<string, unknown>;
   if ((keep === undefined) === (before === undefined) || Object.keys(others).length > 0)
     throw invalid('options', options, '{ keep: count } or { before: key }', 'prune takes exactly one option');
   if (keep === undefined) return { keep, before };
-  checkWhole('keep', keep, 0);
-  return { keep, before };
+  return { keep: checkWhole('keep', keep, 0), before };
 }
 
 function bytesOfLayer({ rows }: Layer): number {

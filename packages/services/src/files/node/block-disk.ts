@@ -3,9 +3,9 @@
  *
  * A block gets its name only after its bytes are synced, so a crash leaves the whole block or none.
  */
-import type { ServiceContext } from '@quorate/consensus';
+import type { ServiceContext } from '@quorate/cluster/groups/service-actor';
 import { CodedError, hasCode } from '@quorate/core';
-import { Turns } from '@quorate/core/internal';
+import { Semaphore } from '@quorate/core/internal';
 import { BlockFolders } from './block-folders.ts';
 
 type FileSystem = ServiceContext['fileSystem'];
@@ -96,7 +96,7 @@ export class BlockDisk {
 
 /** Works on one block at a time. */
 export class Lane {
-  readonly turns = new Turns(1);
+  readonly turns = new Semaphore(1);
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #folders: BlockFolders;

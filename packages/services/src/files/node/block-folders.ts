@@ -1,11 +1,11 @@
 /** Makes the folders of the blocks, so that they and those above them survive a power failure. */
-import type { ServiceContext } from '@quorate/consensus';
-import { Turns } from '@quorate/core/internal';
+import type { ServiceContext } from '@quorate/cluster/groups/service-actor';
+import { Semaphore } from '@quorate/core/internal';
 import { parentOf } from '../../state/path.ts';
 
 /** One for all lanes, because a call of any of them may make the folders above. */
 export class BlockFolders {
-  readonly #turns = new Turns(1);
+  readonly #turns = new Semaphore(1);
   readonly #fileSystem: ServiceContext['fileSystem'];
   readonly #directory: string;
   /** Whether every folder that exists survives a power failure, with those above it. */

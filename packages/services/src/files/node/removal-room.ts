@@ -2,7 +2,7 @@
  * Lets files be removed from a full disk. Both the removal and the round that collects the blocks have to write to the
  * log, so from the first sign of a removal until a round arrives, the node gives the log its reserve step by step.
  */
-import type { ServiceContext } from '@quorate/consensus';
+import type { ServiceContext } from '@quorate/cluster/groups/service-actor';
 import type { Clock, Timer } from '@quorate/core';
 
 /** Slow enough that steps are left for the next round, even if other writes use up each of them immediately. */

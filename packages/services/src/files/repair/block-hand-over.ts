@@ -1,5 +1,5 @@
 /** Moves the blocks off the nodes that leave the cluster or are wiped, and fills the nodes that have joined. */
-import type { HandOver } from '@quorate/consensus';
+import type { HandOver } from '@quorate/cluster/groups/service-hand-over';
 import { CodedError } from '@quorate/core';
 import { pause, whenAborted } from '@quorate/core/internal';
 import { Call } from '../../client/call.ts';
@@ -206,7 +206,7 @@ export class BlockHandOver {
 async function hidesCopy(survey: NodeSurvey, leaving: readonly string[], name: string): Promise<boolean> {
   for (const node of leaving) {
     const isDamaged = survey.copies.get(name)?.get(node) === false;
-    if (!isDamaged && (await survey.ask(node, { type: 'get', name, isOnDisk: true })) !== null) return true;
+    if (!isDamaged && (await survey.ask(node, { type: 'get', name })) !== null) return true;
   }
   return false;
 }

@@ -1,5 +1,5 @@
 /** Whether a member that has started has received its blocks, for `Cluster.ready`. The controller copies them. */
-import type { ActorSource } from '@quorate/consensus';
+import type { ActorSource } from '@quorate/cluster/groups/service-actor';
 import { CodedError, hasCode } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from '../../client/call.ts';

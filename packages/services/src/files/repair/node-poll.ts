@@ -1,5 +1,6 @@
 /** Finds out which nodes answer, which are lost, and whether a round of repair is due. It wakes no group. */
-import type { GroupSource, MemberStatus } from '@quorate/consensus';
+import type { GroupSource } from '@quorate/cluster/groups/group-source';
+import type { MemberStatus } from '@quorate/consensus';
 import type { Call } from '../../client/call.ts';
 import { askBlocks, type BlockActors, type Settled } from '../block-message.ts';
 
@@ -12,8 +13,7 @@ export type RepairSettings = {
   readonly ttlMs: number;
 };
 
-/** An actor of an earlier release does not tell when it has started. */
-type PollAnswer = (Settled & { readonly startedAtMs?: number }) | null;
+type PollAnswer = (Settled & { readonly startedAtMs: number }) | null;
 
 export interface Poll {
   readonly members: readonly string[];

@@ -59,7 +59,7 @@ export class RepairRound {
     );
     const references = await parts.readReferences();
     await survey.listAll();
-    // A client of an earlier release that appends to a small file names its block without storing it.
+    // A client of an earlier release that has appended to a small file has named its block without storing it.
     const absent = [...references.mayBeInState].filter((name) => !survey.copies.has(name));
     await forEachAtOnce(absent, blocksAtOnce, async (name) => {
       if (await parts.isInState(name, references.blocks.get(name)?.paths ?? []))

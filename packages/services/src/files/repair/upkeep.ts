@@ -1,5 +1,7 @@
 /** The background work of the file store. The controller of a cluster runs it, whether or not a `Files` is open. */
-import type { ActorSource, CallOptions, ControlledService } from '@quorate/consensus';
+import type { ActorSource } from '@quorate/cluster/groups/service-actor';
+import type { ControlledService } from '@quorate/cluster/groups/service-registry';
+import type { CallOptions } from '@quorate/consensus';
 import { Call } from '../../client/call.ts';
 import { ServiceGroup } from '../../client/service-group.ts';
 import { TunedWork } from '../../client/tuned-work.ts';

@@ -1,6 +1,8 @@
 /** Finds the tasks of a worker with `threads: false`, in the option `modules` or among the modules of the app. */
-import type { ActorSource } from '@quorate/consensus';
-import { environmentOf, platformOf } from '@quorate/consensus/internal';
+
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { ActorSource } from '@quorate/cluster/groups/service-actor';
+import { platformOf } from '@quorate/cluster/platform/platform';
 import type { Outcome } from '../../format/job-messages.ts';
 import { invalid } from '../../format/limits.ts';
 import { workflowTask } from '../../format/queue-messages.ts';
@@ -11,6 +13,9 @@ import { loadingMsMax } from '../task-runner.ts';
 import type { TaskLoader } from './event-loop-runner.ts';
 
 export type Replacements = readonly (readonly [URL, TaskDefinition])[];
+
+/** The values of `modules` that are the app's copy of the real task at their URL. Only a test's mocks make them differ from it. */
+export const ownCopies = new WeakMap<TaskDefinition, { readonly mayHaveMocks: boolean }>();
 
 /** Checks and copies the option `modules`. @throws CodedError ERR_OPTION_INVALID */
 export function replacementsOf(modules: unknown = {}): Replacements {

@@ -26,6 +26,33 @@ function isRepeated(atMs: number, timeZone: string): boolean {
   return setBacksMs.some((backMs) => local.format(atMs - backMs) === local.format(atMs));
 }
 
+/** Croner misses a skipped time only if it finds another one on the same day, which is never further away than this. */
+const missedWithinMs = 2 * 86_400_000;
+
+/** How far the local time is ahead of UTC. */
+function offsetMsOf(atMs: number, zone: Intl.DateTimeFormat): number {
+  const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d+):(\d+)/.exec(zone.format(atMs)) ?? [];
+  return (sign === '-' ? -60_000 : 60_000) * (60 * Number(hours) + Number(minutes));
+}
+
+/** The moment in (`afterMs`, `tickMs`] at which the clocks skip a time that the expression names, if there is one. */
+function skippedTickOf(cron: string, timeZone: string, afterMs: number, tickMs: number): number | undefined {
+  const zone = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
+  let [beforeMs, changeMs] = [Math.max(afterMs, tickMs - missedWithinMs), tickMs];
+  const [formerOffsetMs, laterOffsetMs] = [offsetMsOf(beforeMs, zone), offsetMsOf(changeMs, zone)];
+  if (laterOffsetMs <= formerOffsetMs) return undefined;
+  while (changeMs - beforeMs > 1) {
+    const middleMs = Math.floor((beforeMs + changeMs) / 2);
+    if (offsetMsOf(middleMs, zone) === formerOffsetMs) beforeMs = middleMs;
+    else changeMs = middleMs;
+  }
+  // Read as UTC, which skips nothing, the expression yields the local times that it names.
+  const named = new (loadCroner().Cron)(cron, { timezone: 'UTC' }).nextRun(
+    new Date(changeMs + formerOffsetMs - 1_000),
+  );
+  return named !== null && named.getTime() < changeMs + laterOffsetMs ? changeMs : undefined;
+}
+
 /**
  * Loaded on demand because every task thread imports this package, and synchronously because a simulation cannot wait.
  * @throws CodedError ERR_DISK_FAILED
@@ -44,11 +71,12 @@ function loadCroner(): Croner {
 /** The first tick later than `afterMs`, or null if there is none. */
 export function nextTickOf(cron: string, timezone: string, afterMs: number): number | null {
   const schedule = new (loadCroner().Cron)(cron, { timezone });
-  // As in cron(8), only an expression with a wildcard in its minute or hour runs again in a repeated hour.
+  // As in cron(8), only an expression with a wildcard in its minute or hour follows the clocks when they change.
   const namesTimes = /(^|\s)[^*?\s]+\s+[^*?\s]+(\s+\S+){3}$/.test(cron.trim());
   let tick = schedule.nextRun(new Date(afterMs));
   while (tick !== null && namesTimes && isRepeated(tick.getTime(), timezone)) tick = schedule.nextRun(tick);
-  return tick?.getTime() ?? null;
+  if (tick === null) return null;
+  return (namesTimes ? skippedTickOf(cron, timezone, afterMs, tick.getTime()) : undefined) ?? tick.getTime();
 }
 
 /** The expression has to have a tick later than `afterMs`. @throws CodedError ERR_OPTION_INVALID */

@@ -1,4 +1,5 @@
 /** The commands and queries for keys that came with version 2: expiry, increments, ranges and counts. */
+
 import { optionInvalid } from '@quorate/core';
 import { ttlMsMax } from '../../format/limits.ts';
 import {
@@ -11,11 +12,12 @@ import {
   type Tally,
   type Write,
 } from '../../format/message.ts';
+import { since } from '../../format/rule-versions.ts';
 import { type StoredValue, sizeOf } from '../../format/value.ts';
 import { boundsOf, boundsWithin } from '../key-range.ts';
+import { entryRowOf, type KeyTable, pageBytesMax, type StoredEntry } from '../key-table.ts';
 import type { MachineContext } from '../machine-context.ts';
 import type { Participant } from '../participant.ts';
-import { entryRowOf, pageBytesMax, type Store, type StoredEntry } from '../store.ts';
 
 /** So many keys are deleted in one step, which takes about a millisecond. */
 const deletedAtOnce = 256;
@@ -23,10 +25,10 @@ const countedAtOnce = 10_000;
 
 export class KeyCommands {
   readonly #context: MachineContext;
-  readonly #store: Store;
+  readonly #store: KeyTable;
   readonly #participant: Participant;
 
-  constructor(context: MachineContext, store: Store, participant: Participant) {
+  constructor(context: MachineContext, store: KeyTable, participant: Participant) {
     this.#context = context;
     this.#store = store;
     this.#participant = participant;
@@ -97,7 +99,7 @@ export class KeyCommands {
 
   /** Turns the `ttlMs` of a transaction's writes into times, so that a late second phase does not extend them. */
   withExpiries(writes: readonly Write[]): readonly Write[] {
-    if (this.#context.version < 2 || writes.every((write) => write.length < 4)) return writes;
+    if (this.#context.version < since.wallTime || writes.every((write) => write.length < 4)) return writes;
     this.#keepUp(writes.length);
     return writes.map((write) =>
       write[3] === undefined ? write : [write[0], write[1] ?? null, 0, this.#expiryAfter(write[3])],

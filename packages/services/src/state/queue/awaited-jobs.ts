@@ -2,7 +2,10 @@
 import { SortedMap } from '@quorate/consensus';
 import { RankedSet } from '../../collections/ranked-set.ts';
 import { termAt } from '../../format/queue-messages.ts';
-import type { QueuedJob } from './queued-job.ts';
+import { isRecord, type QueuedJob } from './queued-job.ts';
+
+/** It decides the results of commands, so it never changes. */
+const recordKeptMs = 30 * 86_400_000;
 
 export class AwaitedJobs {
   readonly #byOutbox = new SortedMap<string, RankedSet>();
@@ -35,8 +38,8 @@ export class AwaitedJobs {
   }
 }
 
-export function keptUntilMs({ atMs, terms }: QueuedJob): number {
-  return atMs + terms[termAt.keepMs];
+export function keptUntilMs(job: QueuedJob): number {
+  return job.atMs + (isRecord(job) ? recordKeptMs : job.terms[termAt.keepMs]);
 }
 
 export function outcomesTopicOf(outbox: string): string {

@@ -121,7 +121,7 @@ export class Dispatcher {
     if (this.#table.holdsAttempts) this.#table.leaseEnded(lease, end);
   }
 
-  /** An idle worker has no lease, but gets one as soon as a job can start. A busy one of an earlier release may serve any queue. */
+  /** An idle worker has no lease, but gets one as soon as a job can start. A busy one whose lease names no queues may serve any. */
   unservedQueues(): UnservedQueue[] {
     const served = new Set([...this.#workers.values()].flat());
     if (served.has(null) || this.#attempts().some(({ worker }) => !this.#workers.has(worker))) return [];

@@ -2,9 +2,8 @@
  * The compact form in which most jobs are kept in memory. It is never stored. In V8 a `Uint8Array` costs about 200 bytes
  * and a date 24, so a job's numbers and a short encoded value share one Latin-1 string.
  */
-import { type JobState, jobStates } from '../../format/queue-messages.ts';
 import type { StoredValue } from '../../format/value.ts';
-import { noProgress, type QueuedJob } from './queued-job.ts';
+import { isRemnantCode, noProgress, type QueuedJob, stateCodeOf, stateOfCode } from './queued-job.ts';
 
 export interface PackedJob extends Pick<QueuedJob, 'id' | 'hash' | 'terms'> {
   readonly text: string;
@@ -25,7 +24,7 @@ export function pack(job: QueuedJob): QueuedJob | PackedJob {
     return job;
   scratch.writeDoubleLE(job.enqueuedAtMs, offsets.enqueuedAtMs);
   scratch.writeDoubleLE(job.atMs, offsets.atMs);
-  scratch.writeUInt8(jobStates.indexOf(state), offsets.state);
+  scratch.writeUInt8(stateCodeOf(job), offsets.state);
   scratch.writeUInt32LE(job.attempts, offsets.attempts);
   const isInText = value instanceof Uint8Array && value.length <= valueBytesMax;
   if (isInText) scratch.set(value, offsets.value);
@@ -37,12 +36,14 @@ export function pack(job: QueuedJob): QueuedJob | PackedJob {
 export function unpack(number: number, job: QueuedJob | PackedJob): QueuedJob {
   if (!('text' in job)) return job;
   const end = scratch.write(job.text, 'latin1');
+  const code = scratch.readUInt8(offsets.state);
   return {
     number,
     id: job.id,
     hash: job.hash,
     terms: job.terms,
-    state: jobStates[scratch.readUInt8(offsets.state)] as JobState,
+    state: stateOfCode(code),
+    isRemnant: isRemnantCode(code),
     value: job.value === undefined ? new Uint8Array(scratch.subarray(offsets.value, end)) : job.value,
     enqueuedAtMs: scratch.readDoubleLE(offsets.enqueuedAtMs),
     atMs: scratch.readDoubleLE(offsets.atMs),

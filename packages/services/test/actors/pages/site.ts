@@ -1,5 +1,5 @@
 /** Simulated machines whose actors count their calls, and a record of what they have acknowledged. */
-import type { Cluster, ClusterOptions } from '@quorate/consensus';
+import type { Cluster, ClusterOptions } from '@quorate/cluster';
 import { expect } from 'vitest';
 import { World } from '../../../../simulation/src/world/world.ts';
 import { DurableActors, defineDurableActor } from '../../../src/index.ts';

@@ -1,6 +1,9 @@
 // @module-tag slow
 /** A state in pages against one on the heap, under the same random changes, through restores and a conversion. */
-import { drained, NodeCache, Pages } from '@quorate/consensus/internal';
+
+import { NodeCache } from '@quorate/consensus/state/pages/node-cache';
+import { Pages } from '@quorate/consensus/state/pages/pages';
+import { drained } from '@quorate/consensus/state/state-bytes';
 import { type Random, seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { MessageRow, NumberedRow } from '../../../src/actors/message.ts';

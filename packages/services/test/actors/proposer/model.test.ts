@@ -4,7 +4,8 @@
  * batches, the duration of each run, and the delay or loss of each entry.
  */
 import assert from 'node:assert/strict';
-import { builtInKey, slowHandlerMs, wallTimeKey } from '@quorate/consensus/internal';
+import { slowHandlerMs } from '@quorate/consensus/handlers/handler-thread';
+import { builtInKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { oneOf, World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { withKey } from '../../../src/actors/caller/keyed-calls.ts';

@@ -1,11 +1,10 @@
 /** Handler threads whose answers arrive when the time that the handlers have spent has passed. */
+import type { Exchange, HandlerThreads } from '@quorate/consensus/handlers/handler-pool';
 import {
-  type Exchange,
   type HandlerServer,
-  type HandlerThreads,
   handlerServerKey,
   slowHandlerMs,
-} from '@quorate/consensus/internal';
+} from '@quorate/consensus/handlers/handler-thread';
 import type { Clock } from '@quorate/core';
 
 export class ScriptedThreads implements HandlerThreads {

@@ -1,5 +1,5 @@
 /** A build of 0.3.0 has run `node back-up-effects.mjs COPY backup-0.3.0`, with a copy of `effects-0.3.0`. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '../../../../../test/fixtures/entries.mjs';
 import '@quorate/services';
 
 const [directory, backup] = process.argv.slice(2);

@@ -7,13 +7,13 @@
  *
  * `../../postgres/archive-0.4.0.sql` is the output of `pg_dump --inserts --no-owner` after the second, without comments
  * and commands of psql. `--keys --directory archive-keys` has added idempotency keys, in the first format that has them.
- * A build of 0.5.0 has run `--keys --directory archive-0.5.0 --backup backup-0.5.0`. A build of 0.7.0 has run the
- * same with its own number, and the second command for `archive-0.7.0.sql`.
+ * A build of 0.5.0 has run `--keys --directory archive-0.5.0 --backup backup-0.5.0`. From 0.7.0 on, each release
+ * runs the same with its own number, and the second command for `archive-RELEASE.sql`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { Cluster } from '@quorate/consensus';
 import { DurableActors } from '@quorate/services';
+import { Cluster } from '../../../../../test/fixtures/entries.mjs';
 import archive from '../archive.mjs';
 
 const text = { type: 'string' };

@@ -7,8 +7,8 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Cluster } from '@quorate/consensus';
 import { DurableActors } from '@quorate/services';
+import { Cluster } from '../../../../../test/fixtures/entries.mjs';
 
 const directory = process.argv[2];
 const modules = mkdtempSync(join(tmpdir(), 'quorate-modules-'));

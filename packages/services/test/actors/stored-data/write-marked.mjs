@@ -1,7 +1,7 @@
 /** Writes the folder `marked`, after a build. Its last mark has a hash of the code, and one call follows that mark. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { DurableActors } from '@quorate/services';
+import { Cluster } from '../../../../../test/fixtures/entries.mjs';
 import notebook from '../notebook.mjs';
 
 const cluster = await Cluster.start({

@@ -1,11 +1,12 @@
 /**
  * Writes rejections that are kept with their keys, for later versions to open: one in a snapshot, and one in the log
- * behind it. The first build with that format has run this:
+ * behind it. The first build with that format has run this, and each release runs it with its number behind both names:
  *
  *     node write-rejections.mjs rejections backup-rejections
  */
-import { Cluster } from '@quorate/consensus';
+
 import { DurableActors } from '@quorate/services';
+import { Cluster } from '../../../../../test/fixtures/entries.mjs';
 import debts from '../debts.mjs';
 
 const [directory, backup] = process.argv.slice(2);
@@ -21,7 +22,7 @@ async function write(idempotencyKey) {
   });
   const actors = await DurableActors.open(cluster, 'debts', debts, patient);
   await actors
-    .at('ada', { ...patient, idempotencyKey, keepsRejection: true })
+    .at('ada', { ...patient, idempotencyKey })
     .pay(5)
     .catch(({ details }) => console.log(details));
   return cluster;

@@ -7,8 +7,8 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
 import { DurableActors, Jobs } from '@quorate/services';
+import { Cluster } from '../../../../../test/fixtures/entries.mjs';
 import notebook from '../notebook.mjs';
 
 const directory = join(import.meta.dirname, 'first');

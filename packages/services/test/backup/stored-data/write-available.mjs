@@ -4,8 +4,8 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { AvailableKv } from '@quorate/services';
+import { Cluster } from '../../../../../test/fixtures/entries.mjs';
 
 const [backup, directory] = ['backup-2', 'restored-2'].map((name) => join(import.meta.dirname, name));
 for (const folder of [backup, directory]) rmSync(folder, { recursive: true, force: true });

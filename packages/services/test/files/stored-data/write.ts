@@ -4,8 +4,8 @@
  */
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
 import { Files } from '@quorate/services';
+import { Cluster } from '../../../../../test/fixtures/entries.mjs';
 
 const [name] = process.argv.slice(2);
 if (name === undefined) throw new Error('Usage: npx tsx write.ts NAME');

@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { DurableActors, Jobs, Kv, Workflows, workflowActorUrl } from '@quorate/services';
 import journal from './journal.mjs';
 import order from './order.mjs';
+import tally, { hasQueries } from './tally.mjs';
 import trip from './trip.mjs';
 
-export { default } from './tally.mjs';
+export default tally;
 
 export const stateMachines = {
   journal: new URL('./journal.mjs', import.meta.url),
@@ -13,19 +14,37 @@ export const stateMachines = {
   trip: workflowActorUrl,
 };
 
+const rangeOf = (generation) => ({ prefix: [generation], countUpTo: 100 });
+
+/** @returns the `Page` of `verdict.ts` */
+function summaryOf({ actors, count }) {
+  return {
+    count,
+    tallies: actors.map(({ id, state }) => ({ id, length: state.length, token: state.tokens.at(-1) })),
+  };
+}
+
 export async function openActions(cluster, patient) {
   const kv = await Kv.open(cluster, patient);
   const jobs = await Jobs.open(cluster, { ...patient, threads: false });
   const journals = await DurableActors.open(cluster, 'journal', journal, patient);
   const orders = await DurableActors.open(cluster, 'order', order, { ...patient, jobs });
   const eager = process.env.EAGER === 'true';
-  const trips = await Workflows.open(cluster, 'trip', trip, {
-    ...patient,
-    ttlMs: 3_000,
-    ...(eager && { eager }),
-  });
+  const trips = await Workflows.open(cluster, 'trip', trip, { ...patient, ttlMs: 3_000, eager });
   const runs = await DurableActors.open(cluster, 'trip', (await import(workflowActorUrl)).default, patient);
+  const tallies = await DurableActors.open(cluster, 'account', tally, patient);
+  const livePages = [];
+  const watch = async () => {
+    for await (const page of tallies.watchQuery('byLength', rangeOf('0'))) livePages.push(summaryOf(page));
+  };
+  if (hasQueries) watch().catch((error) => livePages.push(error));
   return {
+    query: async (generation, options) =>
+      summaryOf(await tallies.query('byLength', rangeOf(generation), options)),
+    livePages() {
+      if (livePages.at(-1) instanceof Error) throw livePages.at(-1);
+      return livePages;
+    },
     travel: (id, options, lodging) => trips.at(id, options).start(lodging),
     isDirect: async (id, options) => 'direct' in (await runs.get(id, options)),
     place: (id, options, fate) => orders.at(id, options).place(fate),

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { coresUsed } from '../cpu-time.ts';
 import { allFaults, audit } from './audit.ts';
-import { type Operation, violationsOf, wrongTrails } from './verdict.ts';
+import { type Operation, violationsOf, wrongPages, wrongTrails } from './verdict.ts';
 
 const { QUORATE_AUDIT_SECONDS = 0, QUORATE_AUDIT_SEED = 1 } = process.env;
 const [seconds, seed] = [Number(QUORATE_AUDIT_SECONDS), Number(QUORATE_AUDIT_SEED)];
@@ -21,6 +21,7 @@ test.concurrent('each acknowledged call, message, job and workflow counts once u
   expect(violations).toEqual([]);
   expect(counts['add acknowledged']).toBeGreaterThan(30);
   expect(counts['order acknowledged']).toBeGreaterThan(4);
+  expect(counts['page']).toBeGreaterThan(10);
   expect(counts['direct turn']).toBeGreaterThan(4);
 });
 
@@ -60,6 +61,19 @@ test('the audit finds a stale read', () => {
       passed: [7],
     });
   expect([judged(2), judged(4)]).toEqual([[], [expect.stringContaining('not linearizable')]]);
+});
+
+test('the audit finds a page that is out of order, miscounted, or earlier than the one before', () => {
+  const pageOf = (lengths: Record<string, number>) => {
+    const tallies = Object.entries(lengths).map(([id, length]) => ({ id, length, token: 0 }));
+    return { tallies, count: 2 };
+  };
+  const judged = (lengths: Record<string, number>) =>
+    wrongPages([pageOf({ a: 1, b: 2 }), pageOf(lengths)]).join();
+  expect(judged({ b: 2, a: 3 })).toBe('');
+  expect(judged({ a: 3, b: 2 })).toContain('out of order');
+  expect(judged({ b: 2 })).toContain('has the count');
+  expect(judged({ b: 1, a: 3 })).toContain('no moment');
 });
 
 test.each([

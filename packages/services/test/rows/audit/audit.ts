@@ -1,14 +1,15 @@
 /**
- * Paced calls, reads, sagas and workflows at three instances, while a seed chooses what happens to them and to the database.
- * The first instance is behind pgbouncer, and only the last one opens its workflow without `eager`.
+ * Paced calls, reads, queries, sagas and workflows at three instances, while a seed chooses what happens to them and to the
+ * database. The first instance is behind pgbouncer, and only the last one opens its workflow without `eager`.
  */
 import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { type Random, seededRandom } from '@quorate/core';
-import type { Address } from '../../../../consensus/test/platform/stores/postgres/address.ts';
+import type { Address } from '../../../../storage/test/stores/postgres/address.ts';
 import { Child } from '../child.ts';
 import { coresUsed } from '../cpu-time.ts';
 import { dumpOf } from '../dumps.ts';
@@ -26,11 +27,13 @@ import {
 import {
   type Cause,
   type Operation,
+  type Page,
   type Tally,
   type Trails,
   trailOfFate,
   trailOfLodging,
   violationsOf,
+  wrongPages,
   wrongTrails,
 } from './verdict.ts';
 
@@ -53,7 +56,7 @@ export interface AuditPlan {
 const [instances, callers, pauseMsMax, orderPauseMsMax] = [3, 2, 500, 2_000];
 const coresMax = 0.45;
 /** The actors change, so that their lists stay short. */
-const tokensPerGeneration = 400;
+const [tokensPerGeneration, talliesPerGeneration] = [400, 4];
 /** A call of a tally sends a message from `account`, a job names its task, a direct turn has a lease, and most other commits take messages. */
 const textsOfCommits = ['account', '"state"', 'account', 'account', 'ship', 'direct'];
 const refusals = ['ERR_NO_QUORUM', 'ERR_OVERLOADED'];
@@ -73,6 +76,8 @@ class Audit {
   readonly #folder: string;
   #pooler: { readonly port: number } | undefined;
   readonly #causes = new Map<string, Cause>();
+  /** By generation. */
+  readonly #pages = new Map<string, Page[]>();
   readonly #children: Child[] = [];
   readonly #releases: (string | undefined)[] = [];
   /** Those that have acknowledged a call since the last {@link relaunch}. */
@@ -108,13 +113,15 @@ class Audit {
     await makeSynchronous(this.primary);
   }
 
-  /** The instances of that release run a copy of this app, but their own task, which has to be inside their root. */
+  /**
+   * The instances of that release run a copy of this app. They use their own `instance.mjs`, which knows the names of their
+   * packages, and their own task, which has to be inside their root.
+   */
   install(release: string): void {
-    for (const part of ['audit', 'modules'])
-      cpSync(join(import.meta.dirname, '..', part), join(this.#folder, part), { recursive: true });
-    const order = 'audit/order.mjs';
-    rmSync(join(this.#folder, order));
-    symlinkSync(join(release, 'packages/services/test/rows', order), join(this.#folder, order));
+    cpSync(import.meta.dirname, join(this.#folder, 'audit'), { recursive: true });
+    rmSync(join(this.#folder, 'audit/order.mjs'));
+    for (const part of ['modules', 'audit/order.mjs'])
+      symlinkSync(join(release, 'packages/services/test/rows', part), join(this.#folder, part));
     symlinkSync(join(release, 'node_modules'), join(this.#folder, 'node_modules'));
   }
 
@@ -122,7 +129,7 @@ class Audit {
   async launch(at: number, release: string | undefined): Promise<void> {
     const folder = release ? pathToFileURL(`${this.#folder}/`) : new URL('../', import.meta.url);
     const postgres = onRows(at === 0 ? this.#pooledAddress : this.#address);
-    const env = { ATTEMPTS: join(this.#folder, 'attempts'), EAGER: `${!release && at < instances - 1}` };
+    const env = { ATTEMPTS: join(this.#folder, 'attempts'), EAGER: `${at < instances - 1}` };
     const child = this.#site.own(new Child(postgres, new URL('./audit/app.mjs', folder), env, folder));
     await child.ready;
     this.#children[at] = child;
@@ -144,8 +151,32 @@ class Audit {
   async keepCalling(random: Random): Promise<void> {
     for (; !this.isOver; await sleep(random.below(pauseMsMax))) {
       if (this.#isResting) continue;
-      const id = `${Math.floor(this.#tokens / tokensPerGeneration)}/${random.below(4)}`;
+      const id = `${this.#generation}/${random.below(talliesPerGeneration)}`;
       await times(2, () => (random.chance(0.3) ? this.#read(id, random) : this.#add(id, random)));
+    }
+  }
+
+  /** A page is a read of each tally of its generation, also of those that it lacks. */
+  async keepQuerying(random: Random): Promise<void> {
+    for (; !this.isOver; await sleep(random.below(pauseMsMax))) {
+      const children = this.#queriers;
+      if (this.#isResting || children.length === 0) continue;
+      const [generation, beganAtMs] = [this.#generation, performance.now()];
+      try {
+        const child = children[random.below(children.length)] as Child;
+        const page = await child.ask<Page>('query', generation, { timeoutMs: 2_000 });
+        this.#pages.set(generation, [...(this.#pages.get(generation) ?? []), page]);
+        this.#count('page');
+        for (let at = 0; at < talliesPerGeneration; at++) {
+          const id = `${generation}/${at}`;
+          const { token, length = 0 } = page.tallies.find((one) => one.id === id) ?? {};
+          this.#record(id, { kind: 'read', outcome: 'acknowledged', token, length, beganAtMs });
+        }
+      } catch (error) {
+        const isRefused =
+          (error as { code: string }).code === 'ERR_UPGRADE_PENDING' || this.#isRefusal(error);
+        this.#count(`query ${isRefused ? 'refused' : 'unknown'}`);
+      }
     }
   }
 
@@ -210,12 +241,35 @@ class Audit {
         this.violations.push(`${id}: ${line}`);
       this.#causes.set(id, { outcome: 'acknowledged', trail: final?.tokens ?? [] });
     }
+    await this.#judgePages();
     // Messages and jobs may still be on their way. A run that has already failed does not wait for them.
     const deadlineMs = performance.now() + (this.violations.length === 0 ? patient.timeoutMs : 0);
     const check = async () => wrongTrails(this.#causes, await reader.ask<Trails>('trails'));
     while ((await check()).length > 0 && performance.now() < deadlineMs) await sleep(1_000);
     this.violations.push(...(await check()));
     if ((await breaksIn(this.primary)) > 0) this.violations.push('a break was recorded');
+  }
+
+  get #generation(): string {
+    return `${Math.floor(this.#tokens / tokensPerGeneration)}`;
+  }
+
+  /** The previous release has no queries. */
+  get #queriers(): Child[] {
+    return this.#children.filter((_, at) => this.#releases[at] === undefined);
+  }
+
+  /** Each instance has a live query of the first generation, which must never go back, and has to reach the end. */
+  async #judgePages(): Promise<void> {
+    for (const pages of this.#pages.values()) this.violations.push(...wrongPages(pages));
+    if (this.violations.length > 0) return;
+    for (const child of this.#queriers)
+      await eventually(async () => {
+        const pages = await child.ask<Page[]>('livePages');
+        const last = await child.ask<Page>('query', '0', patient);
+        if (!isDeepStrictEqual(pages.at(-1), last)) throw new Error('a live query has missed a change');
+        this.violations.push(...wrongPages(pages));
+      });
   }
 
   /** A timer without a wake would run only if its actor happened to be called or read, as the load here does. */
@@ -352,6 +406,7 @@ export async function audit({
   if (plant !== undefined) await first.sql(plant);
   const load = Promise.all([
     times(callers, (at) => run.keepCalling(random.fork(`caller ${at}`))),
+    run.keepQuerying(random.fork('queries')),
     run.keepOrdering(random.fork('orders')),
   ]);
   const endMs = performance.now() + 1_000 * seconds;

@@ -45,6 +45,29 @@ export function violationsOf(history: readonly Operation[], { tokens, waiting, p
   return violations;
 }
 
+/** The answer of a query for the tallies of one generation, by the lengths of their lists. */
+export interface Page {
+  readonly tallies: readonly { readonly id: string; readonly length: number; readonly token: number }[];
+  readonly count: number;
+}
+
+/** Lists only grow. @param pages in the order in which they were read */
+export function wrongPages(pages: readonly Page[]): string[] {
+  return pages.flatMap(({ tallies, count }, at) => {
+    const shown = tallies.map(({ id, length }) => `${id}: ${length}`).join(', ');
+    const sorted = tallies.toSorted(
+      (one, other) => one.length - other.length || (one.id < other.id ? -1 : 1),
+    );
+    if (sorted.some((one, place) => one !== tallies[place])) return `the page [${shown}] is out of order`;
+    if (count !== tallies.length || count !== new Set(tallies.map(({ id }) => id)).size)
+      return `the page [${shown}] has the count ${count}`;
+    const hasGrown = pages[at - 1]?.tallies.every((former) =>
+      tallies.some(({ id, length }) => id === former.id && length >= former.length),
+    );
+    return hasGrown === false ? `the page [${shown}] is from no moment after the one before it` : [];
+  });
+}
+
 /**
  * For each tally, the tokens in the journal. For each order, its steps, its lines in the journals, and its parcels. For each
  * trip, its steps and undos, its status, and its line in the journal.

@@ -11,7 +11,7 @@ import {
   postgresServerIn,
 } from '../../../../bench/dist/commands/peers/postgres-server.js';
 import { freePorts } from '../../../../bench/dist/platform/free-ports.js';
-import { password } from '../../../../consensus/test/platform/stores/postgres/real-postgres.ts';
+import { password } from '../../../../storage/test/stores/postgres/real-postgres.ts';
 import { serverPidIn } from '../cpu-time.ts';
 import { onRows, type Site } from '../site.ts';
 import { copyRows, farFutureMs, idOf, writeModels } from './copies.ts';

@@ -15,6 +15,7 @@ const releases = {
     migrations: [({ price, ...rest }) => ({ ...rest, cents: 100 * price })],
     timers: { remind: ({ state }) => void state.reminders++ },
   },
+  drawn: { state: { items: 0 }, migrations: [({ items }) => ({ items, token: Math.random() })] },
   forgetful: { state: { items: 0 }, idempotencyTtlMs: 1_000 },
   versioned: { state: { items: 0 }, version: 1 },
   converting: {

@@ -3,7 +3,7 @@
  * That module can also export further `stateMachines`, and `openActions` for what it does with them.
  */
 import { readFileSync } from 'node:fs';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 
 const patient = { timeoutMs: 60_000 };

@@ -1,5 +1,5 @@
 /** With `node --import`, it removes `nodes` from the options of a program, and replaces its `storage`. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 
 const postgres = JSON.parse(new URL(import.meta.url).searchParams.get('postgres'));
 const start = Cluster.start.bind(Cluster);

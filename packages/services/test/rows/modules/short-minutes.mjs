@@ -5,4 +5,4 @@ import { systemClock } from '@quorate/core';
 const { after } = systemClock;
 if (!isMainThread) systemClock.after = (delayMs, run) => after(delayMs === 60_000 ? 3_000 : delayMs, run);
 
-export { default } from '../../../../consensus/test/cluster/machines/ledger.mjs';
+export { default } from '../../../../cluster/test/machines/ledger.mjs';

@@ -1,5 +1,5 @@
 /** A service actor that charges and watches an account through the client of its node. */
-import { defineServiceActor } from '@quorate/consensus';
+import { defineServiceActor } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import account from './account.mjs';
 

@@ -1,5 +1,5 @@
 /** Payments to the actors of `bank.mjs`, and the check that each has counted once. */
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import { type CollectionType, DurableActors, Jobs } from '@quorate/services';
 import { expect } from 'vitest';
 import { eventually, patient } from '../site.ts';

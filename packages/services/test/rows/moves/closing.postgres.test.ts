@@ -1,8 +1,8 @@
 /** Closing is permanent, so a closing backup of rows checks first, misses no commit, and can be repeated. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BackupProgress, Cluster } from '@quorate/consensus';
-import { platformOf } from '@quorate/consensus/internal';
+import { type BackupProgress, Cluster } from '@quorate/cluster';
+import { platformOf } from '@quorate/cluster/platform/platform';
 import { platformKey } from '@quorate/core/internal';
 import { afterAll, expect, test } from 'vitest';
 import { type Carts, cartModule, onRows, patient, RealPostgres, Site, until } from '../site.ts';

@@ -1,5 +1,7 @@
 /** The states of couriers, relays and keys that last only a moment, and that a backup can nevertheless hold. */
-import { Pages, type WrittenRow } from '@quorate/consensus/internal';
+
+import type { WrittenRow } from '@quorate/cluster/store/format/moved-rows';
+import { Pages } from '@quorate/consensus/state/pages/pages';
 import { expect, test } from 'vitest';
 import { messageKind, type OutboxJob, type OutgoingPage } from '../../../src/actors/message.ts';
 import { GroupState } from '../../../src/actors/replicated/group-state.ts';

@@ -1,7 +1,7 @@
 /** What a restore into rows keeps, and what it leaves behind when it fails. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BackupProgress, Cluster, type RestoreProgress } from '@quorate/consensus';
+import { type BackupProgress, Cluster, type RestoreProgress } from '@quorate/cluster';
 import { afterAll, expect, test } from 'vitest';
 import * as archive from '../../actors/stored-archive.ts';
 import { type Carts, cartModule, onRows, open, patient, RealPostgres, Site } from '../site.ts';

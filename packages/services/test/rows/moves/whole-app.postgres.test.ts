@@ -1,6 +1,6 @@
 /** An app with every kind of waiting work moves between disks, rows and the log, and is copied by `pg_dump`. */
 import { join } from 'node:path';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { Jobs } from '@quorate/services';
 import { afterAll, expect, test } from 'vitest';
 import { eventually, onRows, patient, RealPostgres, Site, until, urlOf } from '../site.ts';

@@ -1,5 +1,5 @@
 /** Instances that run `board.mjs`. */
-import type { Cluster, PostgresOptions } from '@quorate/consensus';
+import type { Cluster, PostgresOptions } from '@quorate/cluster';
 import { DurableActors, type Jobs } from '@quorate/services';
 import { findRunningActors } from '@quorate/services/internal';
 import { onRows, patient, type Site, urlOf } from '../site.ts';

@@ -1,9 +1,9 @@
 // @module-tag long
 /** No reader, tool or health check scans a table, even with the plans that were made while it was tiny. */
 import { afterAll, expect, test } from 'vitest';
-import { statementsFor } from '../../../../consensus/src/platform/stores/postgres/schema.ts';
-import { settings } from '../../../../consensus/src/store/rows/sql/dialect.ts';
-import { rowStatementsFor } from '../../../../consensus/src/store/rows/sql/statements.ts';
+import { settings } from '../../../../cluster/src/store/rows/sql/dialect.ts';
+import { rowStatementsFor } from '../../../../cluster/src/store/rows/sql/statements.ts';
+import { statementsFor } from '../../../../storage/src/stores/postgres/schema.ts';
 import { Site } from '../site.ts';
 
 const site = new Site();

@@ -1,5 +1,5 @@
 /** What readers and operators see of actors, on the log and on rows. One instance writes, and another one looks. */
-import { environmentOf } from '@quorate/consensus/internal';
+import { environmentOf } from '@quorate/cluster/groups/environment';
 import { Jobs } from '@quorate/services';
 import { findRunningActors } from '@quorate/services/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -164,12 +164,11 @@ describe.concurrent.each(homes)('on the %s', (home) => {
     const followed = keysOf(b.boards.entries('chat', 'lines', { ...soon, follow: true, limit: 20 }));
     for (const count of upTo(20)) await at('chat', count % 5 === 0 ? b : a).post('');
     expect(await followed).toEqual(upTo(20));
-    const onReset = () => Promise.reject(new Error('reset'));
-    const next = stepping(b.boards.entries('chat', 'lines', { ...soon, follow: true, from: 20, onReset }));
+    const next = stepping(b.boards.entries('chat', 'lines', { ...soon, follow: true, from: 20 }));
     await next();
     await at('chat').clear();
-    await at('chat').put(1, '');
-    await expect(next()).rejects.toThrow('reset');
+    await at('chat').put(20, '');
+    await expect(next()).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
   });
 
   test('read shows the state and its collections at one moment, after the due timers', async () => {
@@ -222,6 +221,7 @@ describe.concurrent.each(homes)('on the %s', (home) => {
     expect(await inspector.actor('buyer')).toEqual({
       state: { count: 1, outcome: '' },
       migrations: 0,
+      revision: expect.any(Number),
       timers,
       collections: ['lines', 'marks'].map((name) => ({ name, size: 1 })),
     });

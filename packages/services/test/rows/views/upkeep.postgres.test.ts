@@ -71,6 +71,7 @@ describe.concurrent('an instance on rows', () => {
         ]),
         warnings: [
           expect.stringMatching(`holds back the vacuum .*\\(process ${pid}, \\d{5} transactions old`),
+          expect.stringContaining('no module for the stored group retired'),
         ],
       }),
     );

@@ -5,13 +5,15 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter, once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
-const load = (name) => import(pathToFileURL(`${process.argv[2]}/packages/${name}/dist/index.js`).href);
-const { Cluster } = await load('consensus');
+const load = (entry) =>
+  import(pathToFileURL(createRequire(`${process.argv[2]}/package.json`).resolve(entry)).href);
+const { Cluster } = await load('quorate');
 const { DurableActors, defineWorkflow, NonRetryableError, Workflows, workflowActorUrl } =
-  await load('services');
+  await load('quorate/services');
 
 const patient = { timeoutMs: 100_000 };
 const print = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
@@ -113,6 +115,7 @@ const functions = {
     worker = await Workflows.open(cluster, 'trip', trip, { ...patient, ...options });
   },
   call: (method, id, ...args) => client.at(id, patient)[method](...args),
+  append: (id, idempotencyKey, value) => client.at(id, { ...patient, idempotencyKey }).append('tip', value),
   async ends(ids) {
     await Promise.allSettled(ids.map((id) => client.at(id, patient).result()));
     return Promise.all(ids.map(async (id) => (await client.get(id, patient))?.status));
@@ -144,7 +147,9 @@ const functions = {
   async resume() {
     const turns = [...watched].filter(([, run]) => run.isInTurn);
     events.emit('resume');
-    await Promise.all(turns.map(([id]) => once(events, `release ${id}`)));
+    // After a late answer to `take`, a worker that has not reconnected within a second gives the turn back.
+    const endOf = (id) => Promise.race([once(events, `release ${id}`), once(events, `giveBack ${id}`)]);
+    await Promise.all(turns.map(([id]) => endOf(id)));
   },
 
   async startLong(ids) {

@@ -17,8 +17,8 @@ export async function expectNoRepetition(
   { worker, rival, ttlMs }: { readonly worker: App; readonly rival: App; readonly ttlMs: number },
   trouble: () => Promise<unknown>,
 ): Promise<void> {
-  await worker.ask('work', { eager: true, ttlMs, concurrency: ids.length });
-  await rival.ask('work', { concurrency: 4 });
+  await worker.ask('work', { ttlMs, concurrency: ids.length });
+  await rival.ask('work', { eager: false, concurrency: 4 });
   await worker.ask('startLong', ids);
   await apps.until('the steps have begun', () => apps.lines('attempt').length === ids.length);
   expect(await worker.ask('areDirect', ids), 'the worker has got its direct turns in time').not.toContain(

@@ -1,5 +1,5 @@
 /** Sagas in direct turns, one before and one after each commit, and what must become of them after a fault. */
-import { Turns } from '@quorate/core/internal';
+import { Semaphore } from '@quorate/core/internal';
 import { expect } from 'vitest';
 import type { App, Apps, Point } from './apps.ts';
 
@@ -38,7 +38,7 @@ const countOf = (method: string, point: Point): number =>
   durableOf(point).filter((one) => one === method).length;
 
 /** On a busy machine, several tests that start their sagas at once would let each other's leases end. */
-const oneAtATime = new Turns(1);
+const oneAtATime = new Semaphore(1);
 
 /** Also leaves the run `long` in its first step. */
 export function holdSagas(apps: Apps, app: App, ttlMs: number): Promise<void> {
@@ -49,7 +49,7 @@ async function holdSagasNow(apps: Apps, app: App, ttlMs: number): Promise<void> 
   // A worker that cannot read the settings of its queue within a second uses a job.
   const direct = 'the worker has got its direct turns in time';
   // A notice borrows its slot before the earlier turn has returned one.
-  await app.ask('work', { eager: true, ttlMs, concurrency: 2 * points.length });
+  await app.ask('work', { ttlMs, concurrency: 2 * points.length });
   expect(await app.ask('rehearse', 'undisturbed'), direct).toEqual(commits);
   await app.ask('startLong', ['long']);
   await app.ask('hold', points);
@@ -116,6 +116,6 @@ function undoneAfter(trail: readonly string[]): string[] {
 /** Another process continues the sagas of one that is gone. */
 export async function continueSagas(apps: Apps, app: App): Promise<void> {
   await repeatCalls(app);
-  await app.ask('work', {});
+  await app.ask('work', { eager: false });
   await expectSagasEnd(apps, app);
 }

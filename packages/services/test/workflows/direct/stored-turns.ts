@@ -1,12 +1,11 @@
 /** What must become of the direct turns that `../../stored-data/write-direct-turns.mjs` has interrupted. */
-import { join } from 'node:path';
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import { Workflows, workflowActorUrl } from '@quorate/services';
 import { expect } from 'vitest';
 import { defineErrand } from '../../stored-data/errand.mjs';
 import { patient } from '../contract.ts';
 
-export const storedTurns = join(import.meta.dirname, '../../stored-data/direct-turns');
+export const storedTurns = ['direct-turns', 'direct-turns-0.8.0'];
 
 export async function expectTurnsContinue(options: ClusterOptions): Promise<void> {
   const stateMachines = { errand: workflowActorUrl };

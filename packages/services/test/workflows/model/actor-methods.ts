@@ -7,6 +7,7 @@ type Run = { readonly id: string; readonly state: RunState };
 export type Begin = [input: TurnInput, worker: Taker, from: number];
 type Methods = {
   start(run: Run, ...given: unknown[]): unknown;
+  startChild(run: Run, ...given: unknown[]): unknown;
   record(run: Run, lease: Lease, event: Extract<Entry, { kind: 'settled' }>): unknown;
   take(run: Run, ...given: unknown[]): [unknown, { state: RunState } | null];
   begin(run: Run, ...given: Begin): { entries: [number, Entry][] } | null;

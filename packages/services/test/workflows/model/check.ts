@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import { simulateShop } from '../shop.ts';
 import { judgeFlow } from './judge-flow.ts';
 import { judgeLedger } from './judge-ledger.ts';
+import { judgeObjections } from './judge-objections.ts';
 import { judgeOrder } from './judge-order.ts';
 import { type EndedRun, play, runCount } from './play.ts';
 import { type Trace, traceOf } from './trace.ts';
@@ -17,6 +18,7 @@ export async function check(seed: number): Promise<void> {
       trace = await traceOf(run);
       judgeLedger(run, trace);
       judgeFlow(run, trace);
+      judgeObjections(run, trace);
       await judgeOrder(run, trace);
     } catch (error) {
       throw new Error(`${(error as Error).message}\n${describe(run, trace)}`, { cause: error });

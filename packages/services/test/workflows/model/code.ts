@@ -32,11 +32,12 @@ export function definitionOf(
       const means: Means = {
         step: (name, order) => steps[name](order),
         sleep,
-        sleepUntil: (ms) => flow.sleepUntil(startedAtMs + ms),
+        sleepUntil: (ms, isDelay) => flow.sleepUntil(isDelay ? ms : startedAtMs + ms),
         waitFor,
         waitForRound,
         call: (path) => flow.call<typeof stock>('stock', id).note(path),
-        child: (own) => flow.child('order', own),
+        child: ({ plan, version }) =>
+          flow.child('order', { ...plan, writtenFor: version }, { version: version as number }),
         scope,
       };
       return interpret(means, { run: id, version: Math.min(version, flow.version), release }, plan, observe);

@@ -13,13 +13,12 @@ const plainValue = 'plain';
 
 export interface Starter {
   readonly runs: Workflows<Plan, string>;
-  /** A stand-in for the definition has none. */
-  readonly version?: number;
+  readonly version: number;
 }
 
 /** What a customer knows of a run. */
 export interface Receipt {
-  readonly version: number | undefined;
+  readonly version: number;
   /** The appended values, by the rounds that they have got. */
   readonly appended: ReadonlyMap<number, string>;
   readonly isForced: boolean;
@@ -31,8 +30,12 @@ export async function openStarters(cluster: WorkloadCluster): Promise<[Starter, 
     const definition = definitionOf({ version, release: 'usual' }, () => expect.unreachable());
     return { version, runs: await Workflows.open(cluster, 'order', definition, options) };
   };
-  const standIn = defineWorkflow({ run: (_, _plan: Plan) => '' });
-  return [{ runs: await Workflows.open(cluster, 'order', standIn, options) }, await open(1), await open(2)];
+  const standIn = defineWorkflow({ version: 2, run: (_, _plan: Plan) => '' });
+  return [
+    { version: 2, runs: await Workflows.open(cluster, 'order', standIn, options) },
+    await open(1),
+    await open(2),
+  ];
 }
 
 export async function order(

@@ -1,5 +1,13 @@
 /** The workflow's function, which interprets a plan. */
-import { type Plan, plainStep, rounds, type ScopePlan, type StepName, type StepPlan } from './plan.ts';
+import {
+  type ChildPlan,
+  type Plan,
+  plainStep,
+  rounds,
+  type ScopePlan,
+  type StepName,
+  type StepPlan,
+} from './plan.ts';
 
 /** The argument of a step. */
 export interface Order {
@@ -17,11 +25,13 @@ export interface Order {
 export interface Means {
   step(name: StepName, order: Order): Promise<unknown>;
   sleep(ms: number): Promise<unknown>;
-  sleepUntil(msAfterStart: number): Promise<unknown>;
+  sleepUntil(ms: number, isDelay: boolean): Promise<unknown>;
   waitFor(name: string): Promise<unknown>;
   waitForRound(name: string, round: number): Promise<unknown>;
   call(path: string): Promise<unknown>;
-  child(plan: Plan): Promise<unknown>;
+  /** Gets each branch that will throw. Outside of a workflow, one that nothing handles would end the process. */
+  excuse?(branch: Promise<unknown>): void;
+  child(plan: ChildPlan): Promise<unknown>;
   scope(body: () => Promise<unknown>, options: ScopePlan['options']): Promise<unknown>;
 }
 
@@ -39,6 +49,18 @@ export const firstPath = '/first';
 /** The path of the function itself, which is the outermost scope. */
 export const rootPath = '';
 export const bodyOf = (scopePath: string): string => `${scopePath}/`;
+/** The arguments of a repetition have the path of the first call. */
+export const repetitionOf = (path: string): string => `${path}r`;
+
+async function throwInBranch(means: Means, isCaught: boolean): Promise<void> {
+  const branch = (async () => {
+    await undefined;
+    throw new TypeError('a bug');
+  })();
+  means.excuse?.(branch);
+  for (let count = 0; count < 5; count++) await undefined;
+  if (isCaught) await branch.catch(() => undefined);
+}
 
 /** @returns all results in the order in which the code has seen them */
 export async function interpret(
@@ -52,9 +74,17 @@ export async function interpret(
     switch (plan.kind) {
       case 'step':
         return means.step(plan.name, { run, path, plan, version, release, trail });
+      case 'repeat': {
+        const order = { run, path: `${path}s`, plan: plan.plan, version, release, trail };
+        const call = (own: string) => observe(plan.plan, own, () => means.step(plan.plan.name, order));
+        return call(order.path).catch(() => call(repetitionOf(order.path)));
+      }
+      case 'bug':
+        return throwInBranch(means, plan.isCaught);
       case 'sleep':
+        return means.sleep(plan.ms);
       case 'sleepUntil':
-        return means[plan.kind](plan.ms);
+        return means.sleepUntil(plan.ms, plan.isDelay === true);
       case 'notice':
         return means.waitFor(plan.name);
       case 'round':
@@ -62,7 +92,7 @@ export async function interpret(
       case 'call':
         return means.call(path);
       case 'child':
-        return means.child(plan.plan);
+        return means.child(plan);
       case 'throw':
         return Promise.reject(new Error(`thrown at ${path}`));
       case 'scope':

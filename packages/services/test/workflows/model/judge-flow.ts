@@ -1,7 +1,7 @@
 /** The code gets from its flow what the rules promise: from steps, sleeps, waits, children and scopes, and at the end. */
 import { expect } from 'vitest';
 import { bodyOf, rootPath } from './interpret.ts';
-import { rounds, type StepPlan } from './plan.ts';
+import { rounds, type SleepPlan, type StepPlan } from './plan.ts';
 import type { EndedRun } from './play.ts';
 import { cancellationOf, never, type Scope, scopeAround, scopeAt, settledAt } from './scopes.ts';
 import type { Part, Trace } from './trace.ts';
@@ -14,7 +14,7 @@ export function judgeFlow(run: EndedRun, trace: Trace): void {
       const isServed = key !== undefined || (plan.kind === 'scope' && trace.has(bodyOf(path)));
       expect(isServed, `a closed scope gets nothing further, such as ${path}`).toBe(false);
     } else if (plan.kind === 'step') judgeStep(run, part, plan, scope);
-    else if (plan.kind === 'sleep' || plan.kind === 'sleepUntil') judgeSleep(run, part, plan.ms, scope);
+    else if (plan.kind === 'sleep' || plan.kind === 'sleepUntil') judgeSleep(run, part, plan, scope);
     else if (plan.kind === 'notice') judgeWait(run, trace, part, plan.name, plan.name);
     else if (plan.kind === 'round')
       judgeWait(run, trace, part, `${rounds.name} #${plan.round}`, run.receipt?.appended.get(plan.round));
@@ -66,7 +66,7 @@ function judgeStep(run: EndedRun, { key, path, end }: Part, plan: StepPlan, scop
   }
 }
 
-function judgeSleep({ history }: EndedRun, { plan, key, end }: Part, ms: number, scope: Scope): void {
+function judgeSleep({ history }: EndedRun, { key, end }: Part, plan: SleepPlan, scope: Scope): void {
   const endedAt = settledAt(history, key);
   // The function's own sleeps outlast its return, as in every release.
   const droppedAt = scope.path === rootPath ? scope.stoppedAt : scope.closedAt;
@@ -76,7 +76,7 @@ function judgeSleep({ history }: EndedRun, { plan, key, end }: Part, ms: number,
   if (asked === undefined) return;
   const fromMs = plan.kind === 'sleep' ? asked.atMs : (history[0]?.atMs ?? 0);
   expect(Math.max(asked.dueAtMs ?? 0, asked.atMs), `${key} is due in time`).toBe(
-    Math.max(fromMs + ms, asked.atMs),
+    Math.max((plan.isDelay ? 0 : fromMs) + plan.ms, asked.atMs),
   );
 }
 

@@ -12,11 +12,13 @@ export function judgeLedger(run: EndedRun, trace: Trace): void {
   judgeEffects(run, trace);
 }
 
-function judgeVersion({ info, receipt, sightings, tickets }: EndedRun): void {
+function judgeVersion({ info, history, receipt, isForced, sightings, tickets }: EndedRun): void {
   const rule = 'a run has the version of the code that wrote its input';
-  if (receipt?.version !== undefined) expect(info.version, rule).toBe(receipt.version);
+  const input = history[0]?.value as { writtenFor?: number };
+  const written = receipt?.version ?? input.writtenFor;
+  if (written !== undefined) expect(info.version, rule).toBe(written);
   // A customer's `force` can come during a rollback, and then lets the older code run.
-  if (receipt?.isForced) return;
+  if (isForced) return;
   for (const { order } of sightings) expect(order.version, rule).toBe(info.version);
   for (const { problem } of tickets)
     expect(
@@ -26,7 +28,7 @@ function judgeVersion({ info, receipt, sightings, tickets }: EndedRun): void {
 }
 
 function judgeRepetitions(run: EndedRun): void {
-  const { history, sightings, calls, receipt } = run;
+  const { history, sightings, calls, isForced } = run;
   const entries = history.map(({ type, name }) => `${type === 'failed' ? 'completed' : type} ${name}`);
   expect(entries, 'nothing is recorded twice').toEqual([...new Set(entries)]);
 
@@ -43,7 +45,7 @@ function judgeRepetitions(run: EndedRun): void {
     expect(tokensOf(same), 'a step has a key of its own').toEqual(
       tokensOf(sightings.filter(({ order }) => order.path === one.order.path)),
     );
-    if (one.order.path === firstPath || receipt?.isForced) continue;
+    if (one.order.path === firstPath || isForced) continue;
     expect(one.order, 'a step keeps its arguments').toEqual({ ...same[0]?.order, release: releaseOf(run) });
   }
 
@@ -79,7 +81,11 @@ function judgeEffects(run: EndedRun, trace: Trace): void {
     } else if (own.length > 0 || lastOfUndo !== undefined) {
       const isForced =
         receipt?.isForced || tickets.some((one) => one.key === undoKey && one.remedy === 'force');
-      const isSkipped = isForced && ['fails', 'failsAWhile', 'kills'].includes(plan.undo);
+      // An undo that works can be in flight beside another that kills its workers, and then takes the blame too.
+      const isBlamed =
+        tickets.some(({ key, problem }) => key === undoKey && problem.includes('its worker was lost')) &&
+        sightings.some(({ isUndo, order }) => isUndo && order.plan.undo === 'kills');
+      const isSkipped = isForced && (isBlamed || ['fails', 'failsAWhile', 'kills'].includes(plan.undo));
       const hasRefused = plan.undo === 'refuses' && lastOfUndo !== undefined;
       expect(hasRefused || isSkipped, `${what} is undone, unless its undo refuses or is skipped`).toBe(true);
       debts++;

@@ -30,7 +30,7 @@ async function executeWithoutCrashes(run: EndedRun): Promise<string[] | undefine
       open.set(`${label} #${counts.get(label)}`, ({ type, value, error }) => {
         const seen = sightings.find(({ token }) => token === (value ?? error?.message))?.order;
         if (order !== undefined && seen !== undefined && order.path !== firstPath)
-          expect([seen.path, seen.trail], 'a result belongs to its arguments').toEqual([
+          expect([seen.path.replace(/sr$/, 's'), seen.trail], 'a result belongs to its arguments').toEqual([
             order.path,
             order.trail,
           ]);
@@ -54,6 +54,7 @@ async function executeWithoutCrashes(run: EndedRun): Promise<string[] | undefine
     waitFor,
     waitForRound: (name, round) => waitFor(`${name} #${round}`),
     call: () => begin('call stock.note'),
+    excuse: (branch) => void branch.catch(() => undefined),
     child: () => begin('child order'),
     scope: () => new Promise(() => undefined),
   };

@@ -22,6 +22,16 @@ export interface Ticket {
   remedy?: 'repair' | 'force' | 'cancel';
 }
 
+/** A run was stuck at a mistake in its plan. */
+export interface Objection {
+  readonly id: string;
+  readonly problem: string;
+  /** That of the history. */
+  readonly length: number;
+  /** Otherwise it is to a request. */
+  readonly isOfEnd: boolean;
+}
+
 interface Site {
   readonly cluster: WorkloadCluster;
   readonly runs: Workflows<Plan, string>;
@@ -34,12 +44,18 @@ const lookEveryMs = 2_000;
 const looksMax = 100;
 /** A job fails after ten losses and a trial, and a trial can find no room. */
 const deathsMax = 15;
+const deadlyJobsMax = 3;
+const ofRequest = /names no version|sleepUntil has got/;
+const ofEnd = /may have taken effect|a branch that nothing awaits/;
 const ofCode = /^step look #1 now has other arguments|^the run has version 2/;
-const ofOutside = /keeps failing|its worker was lost/;
+const ofOutside = /keeps failing|its worker was lost|three of its jobs have failed/;
 
 export class Operator {
   readonly tickets: Ticket[] = [];
+  readonly objections: Objection[] = [];
   readonly #site: Site;
+  /** The attempts of each run before its latest `retry`, which resets the count of deadly jobs. */
+  readonly #beforeRetry = new Map<string, readonly Sighting[]>();
   #deploys = 0;
   /** A worker whose code does not fit ends a run's job, and the next job counts its losses from zero. */
   #beforeDeploy = new Set<Sighting>();
@@ -49,7 +65,7 @@ export class Operator {
   }
 
   async finishAll(): Promise<void> {
-    const { cluster, runs } = this.#site;
+    const { cluster } = this.#site;
     this.#deploy();
     for (let looks = 0; ; looks++) {
       const open = (await this.#listWithGauges()).filter(({ endedAtMs }) => endedAtMs === undefined);
@@ -58,7 +74,7 @@ export class Operator {
       const needs = await Promise.all(open.map((info) => this.#lookAt(info)));
       if (needs.includes('deploy') && !needs.includes('time')) {
         this.#deploy();
-        for (const { id, status } of open) if (status === 'stuck') await runs.at(id).retry();
+        for (const { id, status } of open) if (status === 'stuck') await this.#retry(id);
       }
       await cluster.sleep(lookEveryMs);
     }
@@ -70,7 +86,7 @@ export class Operator {
     this.#site.workers.deploy({ version: 2, release: this.#deploys++ % 2 === 0 ? 'usual' : 'other' });
   }
 
-  /** A run counts in one gauge at a time. The gauges follow the runs by a message, so they can lag for a moment. */
+  /** The gauges follow the runs by a message, so they can lag for a moment. */
   async #listWithGauges(): Promise<WorkflowInfo[]> {
     const { cluster, runs, actors } = this.#site;
     for (let looks = 0; ; looks++) {
@@ -79,7 +95,7 @@ export class Operator {
       const gauges = [listed?.stuck, listed?.undoFailed].map((ids) => ids?.entries.map(([id]) => id) ?? []);
       const expected = [
         infos.filter(({ status }) => status === 'stuck'),
-        infos.filter(({ status, undoErrors }) => status !== 'stuck' && undoErrors !== undefined),
+        infos.filter(({ undoErrors }) => undoErrors !== undefined),
       ].map((some) => some.map(({ id }) => id));
       if (isDeepStrictEqual(gauges, expected)) return infos;
       if (looks === 20) expect(gauges, 'the gauges list the runs that need a person').toEqual(expected);
@@ -95,18 +111,20 @@ export class Operator {
       .filter(
         ({ end, isUndo, order: { plan } }) => end === 'killed' && (isUndo ? plan.undo : plan.run) === 'kills',
       );
-    // Any step in flight may have been the cause, so an undo beside one that is given up gets another job.
+    // Any step in flight may have been the cause, so an undo gets another job for each one that is given up beside it.
     const history = deaths.length > deathsMax ? await all(this.#site.runs.history(id)) : [];
-    const spared = history.some(
-      ({ name, error }) =>
-        name.startsWith('step') &&
-        error !== undefined &&
-        'code' in error &&
-        error.code === 'ERR_LEASE_EXPIRED',
+    const givenUp = history.filter(
+      ({ type, error }) =>
+        type === 'failed' && error !== undefined && 'code' in error && error.code === 'ERR_LEASE_EXPIRED',
     );
-    const jobs =
-      spared && deaths.every(({ isUndo, order: { plan } }) => isUndo || plan.name === 'insist') ? 2 : 1;
-    expect(deaths.length, 'a run ends no more processes than a job may').toBeLessThanOrEqual(
+    const isSpared = deaths.every(({ isUndo, order: { plan } }) => isUndo || plan.name === 'insist');
+    const killers = new Set(deaths.map(({ key }) => key));
+    const jobs = isSpared ? 1 + givenUp.length : killers.size;
+    expect(
+      deaths.filter((one) => !this.#beforeRetry.get(id)?.includes(one)).length,
+      'a run is stuck after three deadly jobs',
+    ).toBeLessThanOrEqual(deadlyJobsMax * deathsMax);
+    expect(deaths.length, 'a run ends no more processes than its deadly jobs may').toBeLessThanOrEqual(
       jobs * deathsMax,
     );
     expect(
@@ -119,28 +137,44 @@ export class Operator {
     if (state.waitingFor.includes(`notice ${lastNotice}`)) await this.#close(id);
     if (state.status !== 'stuck') return undefined;
     if (ofCode.test(state.problem)) return 'deploy';
-    await this.#help(id, state);
+    const isMistake = ofRequest.test(state.problem) || ofEnd.test(state.problem);
+    await (isMistake ? this.#overrule(id, state) : this.#help(id, state));
     return 'time';
+  }
+
+  async #overrule(id: string, { problem, length }: RunState): Promise<void> {
+    const { cluster, runs } = this.#site;
+    const isOfEnd = ofEnd.test(problem);
+    this.objections.push({ id, problem, length, isOfEnd });
+    if (isOfEnd && cluster.random.chance(0.3)) return await runs.at(id).cancel();
+    // A notice or the end of a sleep may have continued the run meanwhile.
+    await this.#retry(id, true).catch((error: unknown) =>
+      expect(error).toMatchObject({ code: 'ERR_CONFLICT' }),
+    );
   }
 
   async #help(id: string, { problem, length }: RunState): Promise<void> {
     const { cluster, runs, outside } = this.#site;
     expect(problem, 'only the release fails to fit').toMatch(ofOutside);
     const key = /(undo of )?step \w+ #\d+/.exec(problem)?.[0] ?? '';
-    const run = runs.at(id);
     const ticket = this.tickets.find((one) => one.id === id && one.key === key);
     // Another try of what kills its workers would kill as many again.
     const isDeadly = problem.includes('its worker');
     if (ticket === undefined) {
       this.tickets.push({ id, problem, key, length });
-      return isDeadly ? undefined : run.retry();
+      return isDeadly ? undefined : this.#retry(id);
     }
     // The operator keeps to one remedy, so a run does not end if that has no effect.
     const drastic = key.startsWith('undo') ? 'force' : 'cancel';
     ticket.remedy ??= key === '' || cluster.random.chance(0.4) ? 'repair' : drastic;
     if (ticket.remedy === 'repair') outside.repaired.add(id);
-    if (ticket.remedy === 'cancel') await run.cancel();
-    else await run.retry({ force: ticket.remedy === 'force' });
+    if (ticket.remedy === 'cancel') await runs.at(id).cancel();
+    else await this.#retry(id, ticket.remedy === 'force');
+  }
+
+  #retry(id: string, force = false): Promise<void> {
+    this.#beforeRetry.set(id, this.#site.outside.sightingsOf(id));
+    return this.#site.runs.at(id).retry({ force });
   }
 
   async #close(id: string): Promise<void> {

@@ -3,7 +3,7 @@ import type { Clock } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import { NonRetryableError, type StepContext } from '@quorate/services';
 import { wrap } from './actor-methods.ts';
-import type { Order } from './interpret.ts';
+import { type Order, repetitionOf } from './interpret.ts';
 
 /** An attempt of a step, or of its undo. */
 export interface Sighting {
@@ -17,6 +17,7 @@ export interface Sighting {
   readonly recorded: readonly unknown[];
   /** It has none if its worker has died meanwhile. */
   end?: 'succeeded' | 'failed' | 'aborted' | 'killed';
+  isRefused?: boolean;
 }
 
 export class Outside implements Disposable {
@@ -38,15 +39,18 @@ export class Outside implements Disposable {
   async attempt(
     worker: { readonly clock: Clock; kill(): void },
     { key, attempt, signal }: StepContext,
-    order: Order,
+    given: Order,
     isUndo: boolean,
   ): Promise<string> {
+    const first = this.sightings.find(({ order }) => order.run === given.run && order.path === given.path);
+    const repetition = first !== undefined && first.key !== key ? given.plan.repetition : undefined;
+    const order = repetition === undefined ? given : { ...given, path: repetitionOf(given.path) };
     const earlier = this.sightings.filter((one) => one.key === key && one.isUndo === isUndo).length;
     const token = `t${this.sightings.length}`;
     const recorded = this.#recorded.get(order.run) ?? [];
     const sighting: Sighting = { token, isUndo, key, attempt, order, recorded };
     this.sightings.push(sighting);
-    const planned = isUndo ? order.plan.undo : order.plan.run;
+    const planned = isUndo ? order.plan.undo : (repetition ?? order.plan.run);
     const conduct = this.repaired.has(order.run) && planned !== 'hangs' ? 'works' : planned;
 
     await new Promise((resolve) => {
@@ -67,7 +71,8 @@ export class Outside implements Disposable {
       (conduct === 'failsOnce' && attempt === 1) ||
       (conduct === 'failsAWhile' && earlier < 4);
     sighting.end = fails ? 'failed' : 'succeeded';
-    if (fails) throw conduct === 'refuses' ? new NonRetryableError(token) : new Error(token);
+    sighting.isRefused = conduct === 'refuses';
+    if (fails) throw sighting.isRefused ? new NonRetryableError(token) : new Error(token);
     return token;
   }
 

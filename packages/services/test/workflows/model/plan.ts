@@ -24,6 +24,8 @@ export interface StepPlan {
   readonly ms: number;
   readonly run: Conduct;
   readonly undo: Conduct;
+  /** That of the second call in a `repeat`. */
+  readonly repetition?: Conduct;
 }
 
 export interface ScopePlan {
@@ -32,15 +34,32 @@ export interface ScopePlan {
   readonly options: { readonly final?: boolean; readonly timeoutMs?: number };
 }
 
+/** Without a version, it makes its run stuck. */
+export interface ChildPlan {
+  readonly kind: 'child';
+  readonly plan: Plan;
+  readonly version?: number;
+}
+
+/** The time of `sleepUntil` counts from the start of the run. With `isDelay` it counts from 1970, which makes the run stuck. */
+export interface SleepPlan {
+  readonly kind: 'sleep' | 'sleepUntil';
+  readonly ms: number;
+  readonly isDelay?: boolean;
+}
+
 export type Plan =
   | StepPlan
   | ScopePlan
-  /** The time of `sleepUntil` counts from the start of the run. */
-  | { readonly kind: 'sleep' | 'sleepUntil'; readonly ms: number }
+  | ChildPlan
+  | SleepPlan
+  /** If the step fails, it is called once more with equal arguments. */
+  | { readonly kind: 'repeat'; readonly plan: StepPlan }
+  /** A branch throws a `TypeError`. The code catches that later, or never. */
+  | { readonly kind: 'bug'; readonly isCaught: boolean }
   | { readonly kind: 'notice'; readonly name: string }
   | { readonly kind: 'round'; readonly round: number }
   | { readonly kind: 'call' | 'throw' }
-  | { readonly kind: 'child'; readonly plan: Plan }
   | { readonly kind: 'try'; readonly plan: Plan; readonly fallback?: Plan }
   | { readonly kind: 'series' | 'all' | 'race'; readonly plans: readonly Plan[] };
 
@@ -79,8 +98,8 @@ export function drawRun(random: Random, isDeadly: boolean): Plan {
 function drawPlan(random: Random, limits: Limits): Plan {
   const { depth, hasScopes, isChild } = limits;
   const inner = (own?: Partial<Limits>) => drawPlan(random, { ...limits, depth: depth - 1, ...own });
-  const kind = drawKey<Plan['kind'] | 'guarded' | 'hanging'>(random, {
-    ...{ step: 12, call: 2, sleep: 2, sleepUntil: 1 },
+  const kind = drawKey<Plan['kind'] | 'guarded' | 'hanging' | 'caught'>(random, {
+    ...{ step: 12, call: 2, sleep: 2, sleepUntil: 1, caught: 1, repeat: 1, bug: 1 },
     ...(!isChild && { notice: 2, round: 2 }),
     ...(depth > 0 && { child: 4, try: 4, series: 10, all: 6, race: 8 }),
     ...(depth > 0 && hasScopes && { scope: 10, guarded: 14, hanging: 1 }),
@@ -94,13 +113,28 @@ function drawPlan(random: Random, limits: Limits): Plan {
     case 'sleep':
       return { kind, ms: random.below(2_000) };
     case 'sleepUntil':
-      return { kind, ms: random.below(6_000) };
+      return { kind, ms: 1_000 + random.below(5_000), isDelay: random.chance(0.15) };
     case 'notice':
       return { kind, name: notices[random.below(notices.length)] ?? '' };
     case 'round':
       return { kind, round: random.below(rounds.count) };
     case 'child':
-      return { kind, plan: inner({ isChild: true }) };
+      return {
+        kind,
+        plan: inner({ isChild: true }),
+        ...(random.chance(0.95) && { version: 1 + random.below(2) }),
+      };
+    case 'caught':
+      return { kind: 'try', plan: drawFailing(random), fallback: drawStep(random) };
+    case 'repeat': {
+      const plan = {
+        ...drawFailing(random),
+        repetition: drawKey<Conduct>(random, { works: 3, fails: 1, refuses: 1 }),
+      };
+      return { kind: 'try', plan: { kind, plan } };
+    }
+    case 'bug':
+      return { kind, isCaught: random.chance(0.75) };
     case 'try':
       return { kind, plan: inner() };
     case 'scope':
@@ -130,6 +164,10 @@ function drawStep(random: Random): StepPlan {
   };
 }
 
+function drawFailing(random: Random): StepPlan {
+  return { ...drawStep(random), name: 'book', run: random.chance(0.7) ? 'fails' : 'refuses' };
+}
+
 function drawScope(random: Random, plan: Plan): ScopePlan {
   const options = {
     ...(random.chance(0.35) && { final: true }),
@@ -147,6 +185,10 @@ function drawHanging(random: Random): Plan {
 
 function drawDeadly(random: Random, hasScopes: boolean): Plan {
   const book = { ...plainStep, name: 'book' } as const;
+  if (random.chance(0.2)) {
+    const caught: Plan = { kind: 'try', plan: { ...(random.chance(0.5) ? book : plainStep), run: 'kills' } };
+    return { kind: 'series', plans: Array(5).fill(caught) };
+  }
   const plans: Plan[] = random.chance(0.6)
     ? [book, { ...drawStep(random), run: 'kills' }]
     : [book, { ...book, undo: 'kills' }, { kind: 'throw' }];

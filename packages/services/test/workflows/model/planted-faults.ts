@@ -1,27 +1,16 @@
 /** Faults that the model has to find. Each lasts until its result is disposed. */
+
+import { Doubts } from '../../../src/workflows/doubts.ts';
+import { PendingOperations } from '../../../src/workflows/pending-operations.ts';
 import type { Entry } from '../../../src/workflows/run-format.ts';
 import { Scope } from '../../../src/workflows/scope.ts';
-import { Wishes } from '../../../src/workflows/wishes.ts';
+import { replace } from '../../replace.ts';
 import { together, wrap } from './actor-methods.ts';
 
 interface PlantedFault {
   plant(): Disposable;
   /** Matches the first line of what the model reports. */
   readonly finding: RegExp;
-}
-
-function replace<Owner, Name extends keyof Owner>(
-  owner: Owner,
-  name: Name,
-  change: (method: Owner[Name]) => Owner[Name],
-): Disposable {
-  const original = owner[name];
-  owner[name] = change(original);
-  return {
-    [Symbol.dispose]() {
-      owner[name] = original;
-    },
-  };
 }
 
 const ofReplay = /fails to fit|recorded twice|its arguments|as without crashes/;
@@ -97,6 +86,20 @@ export const plantedFaults: Record<string, PlantedFault> = {
             start(run, ...given.slice(0, 4)),
       ),
   },
+  "a child's version is ignored": {
+    finding: /the version of the code that wrote its input/,
+    plant: () =>
+      wrap(
+        'startChild',
+        (start) =>
+          (run, ...given) =>
+            start(run, ...given.slice(0, 3)),
+      ),
+  },
+  "a caught step's effect is not reported": {
+    finding: /may have taken effect is undone, repeated or reported/,
+    plant: () => replace(Doubts.prototype, 'add', () => () => undefined),
+  },
   'an inner scope is not stopped': {
     finding:
       /closed scope|stopped scope|its scope|unless it was stopped|after a stop|is undone|each run ends/,
@@ -114,14 +117,14 @@ export const plantedFaults: Record<string, PlantedFault> = {
     finding: /an undo that keeps failing is reported/,
     plant: () =>
       replace(
-        Wishes.prototype,
+        PendingOperations.prototype,
         'add',
         (add) =>
-          function (this: Wishes, wish) {
-            const { work } = wish;
+          function (this: PendingOperations, operation) {
+            const { work } = operation;
             if (work.kind === 'step' && work.isUndoing)
               Object.assign(work, { step: { ...work.step, retries: Number.POSITIVE_INFINITY } });
-            add.call(this, wish);
+            add.call(this, operation);
           },
       ),
   },

@@ -9,7 +9,7 @@ import { range } from '../../contract/steps.ts';
 import { all, stock } from '../contract.ts';
 import { openStarters, order, type Receipt, type Starter } from './customer.ts';
 import { sendLateBegins } from './late-begins.ts';
-import { Operator, type Ticket } from './operator.ts';
+import { type Objection, Operator, type Ticket } from './operator.ts';
 import { Outside, type Sighting } from './outside.ts';
 import { drawRun } from './plan.ts';
 import { Workers } from './workers.ts';
@@ -28,6 +28,9 @@ export interface EndedRun {
   /** A child has none. */
   readonly receipt: Receipt | undefined;
   readonly tickets: readonly Ticket[];
+  readonly objections: readonly Objection[];
+  /** Whether a `force` may have come before the code had asked for everything. */
+  readonly isForced: boolean;
 }
 
 export async function play(cluster: WorkloadCluster): Promise<EndedRun[]> {
@@ -54,6 +57,7 @@ export async function play(cluster: WorkloadCluster): Promise<EndedRun[]> {
   const read = async (info: WorkflowInfo): Promise<EndedRun> => {
     const { id } = info;
     const entries = (await all(actors.entries(id, 'history'))).map(([, entry]) => entry);
+    const objections = operator.objections.filter((objection) => objection.id === id);
     return {
       info,
       state: (await actors.get(id)) as RunState,
@@ -63,6 +67,8 @@ export async function play(cluster: WorkloadCluster): Promise<EndedRun[]> {
       calls: (await shelves.get(id))?.notes ?? [],
       receipt: receipts.get(id),
       tickets: operator.tickets.filter((ticket) => ticket.id === id),
+      objections,
+      isForced: receipts.get(id)?.isForced === true || objections.some(({ isOfEnd }) => !isOfEnd),
     };
   };
   return Promise.all((await all(runs.list())).map(read));

@@ -43,7 +43,7 @@ export async function traceOf(run: EndedRun): Promise<Trace> {
   let at = 0;
   let ended = 0;
   const takeNewKey = (): string | undefined => {
-    const keys = Array.from(execution.wishes, ({ key }) => key).filter((key) => !known.has(key));
+    const keys = Array.from(execution.operations, ({ key }) => key).filter((key) => !known.has(key));
     for (const key of keys) known.add(key);
     return keys[0];
   };

@@ -17,6 +17,8 @@ export class Workers {
   readonly #outside: Outside;
   readonly #opened = new Map<string, { readonly version: number; readonly runs: Workflows<Plan, string> }>();
   readonly #struck = new Set<string>();
+  /** Those that are struck during their next attempt, which is likely to be part of a direct turn. */
+  readonly #marked = new Set<string>();
   #isFaulty = true;
 
   constructor(cluster: WorkloadCluster, outside: Outside) {
@@ -36,6 +38,7 @@ export class Workers {
     const opened = this.#opened.get(name);
     // A worker that survives its strike tries the fencing.
     if (random.chance(0.15)) void this.#strike(name, random.next() * 8, 0.2);
+    else if (random.chance(0.1)) this.#marked.add(name);
     return version === undefined || opened?.version === version ? opened?.runs : undefined;
   }
 
@@ -58,11 +61,13 @@ export class Workers {
     const { random } = this.#cluster;
     const client = this.#cluster.addClient(name);
     const worker = { clock: client.clock, kill: () => this.#start(name, code) };
-    const attempt: Attempt = (...given) =>
-      this.#outside.attempt(worker, ...given).finally(() => {
+    const attempt: Attempt = (...given) => {
+      if (this.#marked.delete(name)) void this.#strike(name, 0, 0);
+      return this.#outside.attempt(worker, ...given).finally(() => {
         // The next milliseconds have the commits, which a fault at a random time would rarely meet.
         if (random.chance(0.04)) void this.#strike(name, random.next() * 8);
       });
+    };
     const options = { ...patient, ttlMs, eager: random.chance(0.8) };
     this.#opened.delete(name);
     Workflows.open(client, 'order', definitionOf(code, attempt), options).then(

@@ -1,6 +1,6 @@
 /** Measures durable actors: against a hand-written state machine, many against few, and while they are idle. */
 import { setTimeout } from 'node:timers/promises';
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import { readCounters } from '../../../measurement/cost.ts';
 import { measureTurn, type Turn } from '../../../measurement/turn.ts';

@@ -1,5 +1,5 @@
 /** Measures definitions without `version`: their calls against those with one, and their messages against their calls. */
-import { Cluster, type ClusterOptions } from '@quorate/consensus';
+import { Cluster, type ClusterOptions } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { DurableActors } from '@quorate/services';
 import { measureInstances } from '../../../measurement/turn.ts';

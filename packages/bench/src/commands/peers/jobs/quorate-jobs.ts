@@ -1,5 +1,5 @@
 /** Quorate's job queue among its peers. */
-import { Cluster } from '@quorate/consensus';
+import { Cluster } from '@quorate/cluster';
 import { defineTask, Jobs } from '@quorate/services';
 import { withStarted } from '../../../platform/cleanup.ts';
 import { unhurried } from '../../../workloads/kind.ts';

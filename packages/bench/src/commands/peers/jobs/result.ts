@@ -40,8 +40,8 @@ except that waiting jobs run with threads: false.
 BullMQ has one Redis process, and runs each job in the calling thread.`;
 
 const workflowsDifference = `Each system has one app process, which starts the runs and executes their steps.
-DBOS and eager Quorate run a workflow in its caller. Otherwise Quorate runs it
-in a job, and Restate over HTTP. Every result is checked.`;
+Quorate and DBOS run a workflow in its caller, and Restate over HTTP.
+Every result is checked.`;
 
 export function jobTables(rows: readonly JobRow[], repeat: number): string {
   const difference = rows[0]?.operation.startsWith('workflow') ? workflowsDifference : jobsDifference;

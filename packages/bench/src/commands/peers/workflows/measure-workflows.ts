@@ -7,11 +7,7 @@ import { quorateOnLog, quorateOnRows } from './quorate-workflows.ts';
 import { restate } from './restate.ts';
 import { type RunWorkflow, stepCount } from './workflow-system.ts';
 
-export const workflowSystems = [
-  ...[quorateOnLog, quorateOnRows].flatMap((way) => [way(false), way(true)]),
-  dbos,
-  restate,
-];
+export const workflowSystems = [quorateOnLog, quorateOnRows, dbos, restate];
 
 export type AppRequests = {
   readonly measure: (system: string, place: string, load: JobLoad, periods: Periods) => Promise<JobRun>;

@@ -1,6 +1,6 @@
 /** Money that moves between actors of two definitions without `version`. Both ends record each payment. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import {
   type CollectionOwner,

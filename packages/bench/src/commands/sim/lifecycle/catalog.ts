@@ -3,7 +3,7 @@
  * that a product may have for it, whichever releases have used that product before.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { hasCode, messageOf } from '@quorate/core';
 import { type DurableActorDefinition, DurableActors, defineDurableActor } from '@quorate/services';
 import type { Write } from './ledger.ts';

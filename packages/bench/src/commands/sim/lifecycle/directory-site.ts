@@ -1,6 +1,6 @@
 /** All members in one directory, which one process uses or three share. */
-import { Cluster } from '@quorate/consensus';
-import type { RecoveryPlan } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import type { RecoveryPlan } from '@quorate/cluster/maintenance/move/recover';
 import { oneOf, type Process } from '@quorate/simulation/internal';
 import type { Configuration } from './server.ts';
 import { type ClusterWork, MemberSite } from './site.ts';

@@ -2,7 +2,7 @@
 import { Jobs } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
 import type { Operator } from './operator.ts';
-import { reportTask, reportUrl } from './releases.ts';
+import { reportUrl } from './releases.ts';
 import { NotYet } from './run.ts';
 import type { Server } from './server.ts';
 
@@ -13,7 +13,6 @@ const workerOptions = {
   work: ['reports', 'mail'],
   concurrency: 20,
   ttlMs: 3_000,
-  modules: { [reportUrl.href]: reportTask },
 } as const;
 const waitMsMax = 5_000;
 /** Longer than a lease, and than the gradual start of the suspects after it. */

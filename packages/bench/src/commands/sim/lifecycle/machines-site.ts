@@ -1,6 +1,7 @@
 /** A machine for each member, and one for a client. */
-import { Cluster } from '@quorate/consensus';
-import { type RecoveryPlan, split } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import type { RecoveryPlan } from '@quorate/cluster/maintenance/move/recover';
+import { split } from '@quorate/cluster/maintenance/move/split';
 import type { Machine, Process } from '@quorate/simulation/internal';
 import type { Configuration, Server } from './server.ts';
 import { MemberSite } from './site.ts';

@@ -2,10 +2,11 @@
  * The releases of the simulated app. Release 0 has no state machine of its own. Each later one has a new version of the
  * state machine and of the durable actor, other handlers for accounts, and a task that the earlier ones lack.
  */
-import { type ClusterOptions, defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
-import { defineSqlMachine, type Sql } from '@quorate/consensus/sql';
+import type { ClusterOptions } from '@quorate/cluster';
+import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
 import { type DurableActorDefinition, defineDurableActor, defineTask } from '@quorate/services';
 import { simulatedWorkerModules } from '@quorate/services/internal';
+import { defineSqlMachine, type Sql } from '@quorate/sql';
 import { auctionsOf } from './auctions.ts';
 import { accountsOf } from './bank.ts';
 import { cartsOf } from './carts.ts';
@@ -23,7 +24,7 @@ export const taskOf = (release: number): URL => new URL(`../../../../task-${rele
 export const reportUrl = new URL('report.js', taskOf(0));
 
 /** A long one runs until it is cancelled. */
-export const reportTask = defineTask(async (length: 'short' | 'long', { signal }) => {
+const reportTask = defineTask(async (length: 'short' | 'long', { signal }) => {
   if (length === 'long' && !signal.aborted)
     await new Promise((resolve) => signal.addEventListener('abort', resolve));
 });
@@ -101,6 +102,7 @@ export function modulesOf(release: number, migrations: number, run: Run): Record
   const tasks = Array.from({ length: release + 1 }, (_, at) => [taskOf(at), task] as const);
   return {
     ...simulatedWorkerModules([...tasks, [reportUrl, reportTask]]),
+    [reportUrl.href]: reportTask,
     [urlOf('orders').href]: ordersOf(release, run),
     [urlOf('checking').href]: accountsOf(release, run),
     [urlOf('savings').href]: accountsOf(release, run),

@@ -1,9 +1,9 @@
 /** A process of the app under a supervisor, which starts it again whenever it has ended. */
-import type { Cluster } from '@quorate/consensus';
-import { databaseService } from '@quorate/consensus/sql/internal';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError, hasCode } from '@quorate/core';
 import { builtInServices } from '@quorate/services/internal';
 import type { Machine, Process } from '@quorate/simulation/internal';
+import { databaseService } from '@quorate/sql/internal';
 import { App, type AppSettings } from './app.ts';
 import { modulesOf } from './releases.ts';
 import { describeError, NotYet, type Run } from './run.ts';

@@ -1,7 +1,8 @@
 /** An installation of the app. Its subclasses have the steps of the manual that depend on the way to run. */
 
-import type { Cluster, ClusterOptions } from '@quorate/consensus';
-import { inspectDirectoryOn, type RecoveryPlan, recover } from '@quorate/consensus/internal';
+import type { Cluster, ClusterOptions } from '@quorate/cluster';
+import { inspectDirectoryOn } from '@quorate/cluster/maintenance/inspection/inspect-directory';
+import { type RecoveryPlan, recover } from '@quorate/cluster/maintenance/move/recover';
 import { messageOf } from '@quorate/core';
 import { type Machine, networkedAlgorithm, oneOf, type Process } from '@quorate/simulation/internal';
 import type { Way } from './plan.ts';

@@ -1,9 +1,9 @@
 /** A drill without faults: slow work may delay its callers, but nobody else, and only while it is offered. */
-import type { Cluster } from '@quorate/consensus';
-import { Database } from '@quorate/consensus/sql';
+import type { Cluster } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { DurableActors } from '@quorate/services';
 import { oneOf } from '@quorate/simulation/internal';
+import { Database } from '@quorate/sql';
 import type { Operator } from './operator.ts';
 import type { SlowWork } from './plan.ts';
 import { describeError, NotYet, type Run } from './run.ts';

@@ -2,10 +2,10 @@
  * Transfers in SQL transactions, and plain writes to the same rows. A transaction computes each new balance in the app, so
  * any write outside its turn loses money.
  */
-import type { Cluster, GroupSource } from '@quorate/consensus';
-import { Database, type SqlTransaction } from '@quorate/consensus/sql';
+import type { Cluster, GroupSource } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
+import { Database, type SqlTransaction } from '@quorate/sql';
 import type { Write } from './ledger.ts';
 import type { Run } from './run.ts';
 

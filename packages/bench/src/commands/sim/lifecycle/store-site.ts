@@ -1,7 +1,8 @@
 /** Three instances that keep their data in etcd or PostgreSQL. */
-import { Cluster } from '@quorate/consensus';
-import { inspectPrefix, placeOf, type StoreOptions } from '@quorate/consensus/internal';
+import { Cluster } from '@quorate/cluster';
+import { inspectPrefix } from '@quorate/cluster/store/inspect-prefix';
 import { type Process, simulatedPostgresUrl } from '@quorate/simulation/internal';
+import { placeOf, type StoreOptions } from '@quorate/storage/stores/store-options';
 import { machinesOf } from './releases.ts';
 import type { Configuration } from './server.ts';
 import { Site } from './site.ts';

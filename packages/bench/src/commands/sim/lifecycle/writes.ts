@@ -1,6 +1,6 @@
 /** The kinds of write that the app makes, each with the way to find it again. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Cluster } from '@quorate/consensus';
+import type { Cluster } from '@quorate/cluster';
 import { hasCode } from '@quorate/core';
 import type { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import type { Process } from '@quorate/simulation/internal';

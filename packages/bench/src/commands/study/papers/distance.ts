@@ -3,12 +3,14 @@
 import { latencyOf } from '../../../measurement/latencies.ts';
 import type { BenchResult, RunResult } from '../../../measurement/result.ts';
 import { type Bar, showBar } from '../../../output/charts/bar-chart.ts';
-import { barOf, isShorter, latencyBar, medianBars, msOf, type Paper } from './paper.ts';
+import { barOf, isShorter, latencyBar, medianBars, msOf, namedTimeouts, type Paper } from './paper.ts';
 
 /** From the leader to each of five nodes, which lie on a line. */
 const roundTripsMs = [0, 10, 30, 70, 140];
 const matrix = roundTripsMs.map((from) => roundTripsMs.map((to) => Math.abs(from - to) / 2)).join(';');
 const layout = `The followers are ${roundTripsMs.slice(1).join(', ')} ms of round trip from the leader.`;
+/** The heartbeat outlasts the longest round trip. */
+const distantTimeouts = '--election-timeout 450-900 --heartbeat 150ms --hand-over off';
 /** Covers the sync, and the tick of an open loop. */
 const overheadMsMax = 3;
 
@@ -34,7 +36,7 @@ export const quorums: Paper<BenchResult> = {
       '--storage memory --timeout 1s --duration 12s --faults follower-kill,leader-kill',
     ].map(
       (rest) =>
-        `run --algorithm multi-paxos --accept-quorum ${sizes} --latency ${matrix} --reads 0 --no-verify --rate 6 ${rest} --repeat ${repeats}`,
+        `run --algorithm multi-paxos --accept-quorum ${sizes} --latency ${matrix} ${distantTimeouts} --reads 0 --no-verify --rate 6 ${rest} --repeat ${repeats}`,
     ),
   evaluate([calm, ...struck]) {
     const bars = medianBars(
@@ -76,8 +78,8 @@ export const regions: Paper<BenchResult> = {
   basis: 'expected',
   setup: `${layout} For pipelining, three nodes with links of 20 ms serve 200 writes per second. The paper states these claims without measuring them.`,
   commands: (repeats) => [
-    `run --algorithm raft,multi-paxos,omni-paxos --latency ${matrix} --no-verify --clients 1 --sweep reads=0,1 --duration 1s --repeat ${repeats}`,
-    `run --algorithm raft:in-flight=1,raft --latency 20ms --reads 0 --no-verify --rate 200 --duration 2s --repeat ${repeats}`,
+    `run --algorithm raft,multi-paxos,omni-paxos --latency ${matrix} ${distantTimeouts} --no-verify --clients 1 --sweep reads=0,1 --duration 1s --repeat ${repeats}`,
+    `run --algorithm raft:in-flight=1,raft --latency 20ms ${namedTimeouts} --reads 0 --no-verify --rate 200 --duration 2s --repeat ${repeats}`,
   ],
   evaluate(results) {
     const groupOf = ({ ratePerSecond, reads }: RunResult): string => {

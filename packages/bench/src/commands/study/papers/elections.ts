@@ -19,7 +19,7 @@ export const elections: Paper<FailoverResult> = {
   commands: (repeats) =>
     ['150-155 --heartbeat 10ms', '150-200 --heartbeat 10ms', '12-24 --heartbeat 6ms'].map(
       (timeouts) =>
-        `failover --algorithm ${plainRaft},raft,multi-paxos --nodes 5 --kind crash --clients 1 --sync 7ms --election-timeout ${timeouts} --trials ${7 * repeats}`,
+        `failover --algorithm ${plainRaft},raft,multi-paxos --nodes 5 --kind crash --clients 1 --sync 7ms --hand-over off --election-timeout ${timeouts} --trials ${7 * repeats}`,
     ),
   evaluate(results) {
     const trials = results[0]?.failovers[0]?.trials.length;

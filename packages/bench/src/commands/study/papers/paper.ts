@@ -7,6 +7,10 @@ import type { RunResult } from '../../../measurement/result.ts';
 import { groupedBy, median } from '../../../measurement/samples.ts';
 import type { Bar, BarChart } from '../../../output/charts/bar-chart.ts';
 
+/** The timeouts of the experiments that do not vary them. They are named, so that no default can change a result. */
+export const electionTimeoutMs = [150, 300] as const;
+export const namedTimeouts = `--election-timeout ${electionTimeoutMs.join('-')} --heartbeat 50ms --hand-over off`;
+
 export interface Claim {
   readonly published: string;
   readonly measured: string;

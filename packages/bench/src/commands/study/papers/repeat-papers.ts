@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { messageOf } from '@quorate/core';
 import { quoteForShell } from '../../../measurement/machine.ts';
+import type { Links } from '../../../measurement/result.ts';
 import { undoOnInterrupt, withTemporaryDirectory } from '../../../platform/cleanup.ts';
 import type { Progress } from '../../../platform/progress.ts';
 import { connectivity } from './connectivity.ts';
@@ -33,13 +34,17 @@ const commandLine = (words: readonly string[]): string =>
 /** An experiment with a command that failed is reported in `failures`, and gets no verdict. */
 export async function repeatPapers(
   chosen: readonly Paper[],
-  { seed, repeats }: { readonly seed: number; readonly repeats: number },
+  { seed, repeats, links = {} }: { readonly seed: number; readonly repeats: number; readonly links?: Links },
   progress: Progress,
 ): Promise<{ readonly papers: readonly RepeatedPaper[]; readonly failures: readonly string[] }> {
+  const added = [
+    ...(links.jitterMs ? ['--jitter', `${links.jitterMs}ms`] : []),
+    ...(links.loss ? ['--loss', String(links.loss)] : []),
+  ];
   const jobs = chosen.flatMap((paper) =>
     paper
       .commands(repeats)
-      .map((line) => ({ paper, words: `${line} --simulated --seed ${seed}`.split(' ') })),
+      .map((line) => ({ paper, words: [...`${line} --simulated --seed ${seed}`.split(' '), ...added] })),
   );
   const results = new Map<(typeof jobs)[number], unknown>();
   const failures: string[] = [];
@@ -75,7 +80,11 @@ export async function repeatPapers(
     const own = jobs.filter(({ paper }) => paper.name === about.name);
     if (!own.every((job) => results.has(job))) return [];
     const commands = own.map(({ words }) => commandLine(words));
-    return { ...about, commands, ...evaluate(own.map((job) => results.get(job))) };
+    const { chart, claims } = evaluate(own.map((job) => results.get(job)));
+    if (added.length === 0) return { ...about, commands, chart, claims };
+    const note = `Unlike in the source, the links also have ${added.join(' ')}.`;
+    const settings = [...chart.settings, note];
+    return { ...about, setup: `${about.setup} ${note}`, commands, chart: { ...chart, settings }, claims };
   });
   return { papers: repeated, failures };
 }

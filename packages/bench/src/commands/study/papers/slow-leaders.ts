@@ -62,7 +62,8 @@ export const slowLeaders: Paper<BenchResult> = {
   setup: `Five regions, with a mean round trip of 180 ms, serve ${rate} writes per second. An attack delays two nodes by 500 ms, and moves every 5 s; a slow leader stays 500 ms late. Election timeouts are 1 to 2 s, and QuePaxa hedges after 100 ms. Our QuePaxa is an independent variant. Our one client is next to every node and sends only to the leader, whereas the paper's clients send to all nodes.`,
   commands: (repeats) =>
     Object.values(experiments).map(
-      (rest) => `run --latency ${matrix} --reads 0 --rate ${rate} --warm-up 3s ${rest} --repeat ${repeats}`,
+      (rest) =>
+        `run --latency ${matrix} --reads 0 --rate ${rate} --warm-up 3s ${rest}${rest.includes('--hand-over') ? '' : ' --hand-over off'} --repeat ${repeats}`,
     ),
   evaluate(results) {
     const samples = Object.keys(experiments).flatMap((group, at) =>

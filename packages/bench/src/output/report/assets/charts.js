@@ -26,10 +26,11 @@
   const showTime = (seconds) => `${+seconds.toFixed(2)} s`;
 
   /** A percentile that falls among failed operations ranks above all others. */
-  const latencyOf = (slice, name) => (slice.amongFailed?.includes(name) ? Infinity : slice[name]);
+  const latencyOf = (part, name) => (part?.amongFailed?.includes(name) ? Infinity : (part?.[name] ?? null));
 
   /** A slice ends where the next begins, the last one with the run; one too short to tell a rate is left out. */
-  const columnsOf = (run) => {
+  const columnsOf = (run, place) => {
+    const isSplit = document.querySelector(`[data-run="${place}"][data-split="true"]`) !== null;
     const endMs = run.durationSeconds * 1000;
     const slices = run.slices
       .map((slice, at) => ({ ...slice, untilMs: Math.min(run.slices[at + 1]?.atMs ?? endMs, endMs) }))
@@ -37,8 +38,14 @@
     return {
       slices,
       throughput: slices.map(({ ok, atMs, untilMs }) => (ok * 1000) / (untilMs - atMs)),
-      p50: slices.map((slice) => latencyOf(slice, 'p50Ms')),
-      p99: slices.map((slice) => latencyOf(slice, 'p99Ms')),
+      latencies: (isSplit ? ['write', 'read'] : [undefined]).flatMap((kind) =>
+        ['p50', 'p99'].map((percentile) => ({
+          name: kind ? `${kind} ${percentile}` : percentile,
+          stroke: kind ?? percentile,
+          dashes: percentile === 'p99' ? '5 3' : '',
+          values: slices.map((slice) => latencyOf(kind ? slice[`${kind}s`] : slice, `${percentile}Ms`)),
+        })),
+      ),
     };
   };
 
@@ -51,7 +58,7 @@
     const alike = runs.flatMap((run, other) =>
       run.clients === runs[at].clients && run.workload === runs[at].workload ? [other] : [],
     );
-    const latencies = alike.flatMap((other) => [...columns[other].p50, ...columns[other].p99]);
+    const latencies = alike.flatMap((other) => columns[other].latencies.flatMap(({ values }) => values));
     const measured = latencies.filter((value) => value > 0 && value < Infinity);
     const [low, high] =
       measured.length === 0 ? [1, 10] : [lowest(measured) / 1.6, Math.max(highest(measured) * 1.5, 10)];
@@ -271,14 +278,18 @@
       };
     },
     latency(at, scales) {
-      const { slices, p50, p99 } = columns[at];
+      const { slices, latencies } = columns[at];
       const ms = (value) => (value === null ? 'none ended' : showMs(value));
       return {
         slices,
         y: { distr: 3, log: 10, range: scales.latency },
-        values: [p50, p99].map((line) => line.map((value) => (value === Infinity ? scales.failedAt : value))),
-        lines: [series('p50', 'p50', slices), series('p99', 'p99', slices, { dash: dashOf('5 3') })],
-        words: (idx) => `p50 ${ms(p50[idx])}, p99 ${ms(p99[idx])}`,
+        values: latencies.map(({ values }) =>
+          values.map((value) => (value === Infinity ? scales.failedAt : value)),
+        ),
+        lines: latencies.map(({ name, stroke, dashes }) =>
+          series(name, stroke, slices, { dash: dashOf(dashes) }),
+        ),
+        words: (idx) => latencies.map(({ name, values }) => `${name} ${ms(values[idx])}`).join(', '),
       };
     },
     keys(at) {
@@ -339,11 +350,13 @@
   let charts = [];
   const drawAll = () => {
     for (const chart of charts) chart.destroy();
-    charts = places.map(chartOf);
+    // A chart in a folded section has no width yet.
+    charts = places.filter((place) => place.closest('details:not([open])') === null).map(chartOf);
   };
 
   drawAll();
   window.addEventListener('resize', drawAll);
+  document.addEventListener('toggle', drawAll, { capture: true });
   window.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', drawAll);
   window.addEventListener('beforeprint', () => {
     document.documentElement.dataset.theme = 'light';

@@ -8,7 +8,7 @@
  * Backups copy the pages, so no former version of a row may stay in them. A row is therefore in its place or in one slot.
  * Its first change has to touch the place anyway, so only the second moves it to a slot.
  */
-import type { Pages } from '@quorate/consensus/internal';
+import type { Pages } from '@quorate/consensus/state/pages/pages';
 import { type Bytes, beyond, textKey, textOf, u32 } from './bytes.ts';
 import { area } from './rows.ts';
 import type { TreeShelves } from './shelves.ts';

@@ -1,5 +1,5 @@
 /** Copies a state from the heap into a tree, while entries continue to change it. */
-import type { PagedCopy } from '@quorate/consensus/internal';
+import type { PagedCopy } from '@quorate/consensus/state/paged';
 import type { ActorTable } from '../actor-table.ts';
 import type { GroupState } from '../group-state.ts';
 import { QueuesCopy } from './queues-copy.ts';

@@ -1,19 +1,12 @@
 /** Puts the state of an effect machine into pages, which replicas save, send and back up as they do a database. */
-import {
-  builtInKey,
-  drained,
-  type EffectUser,
-  fixed,
-  type Paged,
-  type PagedCopy,
-  type PagedHome,
-  Pages,
-  pagedKey,
-  startsWithPages,
-  type WallTimeUser,
-  wallTimeKey,
-  withdrawn,
-} from '@quorate/consensus/internal';
+
+import { type EffectUser, withdrawn } from '@quorate/consensus/state/effects';
+import { builtInKey, pagedKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
+import type { Paged, PagedCopy, PagedHome } from '@quorate/consensus/state/paged';
+import { startsWithPages } from '@quorate/consensus/state/pages/page-format';
+import { Pages } from '@quorate/consensus/state/pages/pages';
+import { drained, fixed } from '@quorate/consensus/state/state-bytes';
+import type { WallTimeUser } from '@quorate/consensus/state/wall-time';
 import { CodedError, messageOf } from '@quorate/core';
 import { GroupState } from '../group-state.ts';
 import type { ActorMachine } from '../machine.ts';

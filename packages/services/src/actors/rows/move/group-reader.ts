@@ -1,5 +1,5 @@
 /** Turns the states of the groups in a backup into rows, for a restore. */
-import type { GroupReader, WrittenRow } from '@quorate/consensus/internal';
+import type { GroupReader, WrittenRow } from '@quorate/cluster/store/format/moved-rows';
 import { type Message, messageKind } from '../../message.ts';
 import { migrationsOf, wakeTimeOf } from '../../replicated/actor-table.ts';
 import { tagOf } from '../../replicated/effects.ts';
@@ -47,6 +47,7 @@ function* actorRows(group: GroupState): Generator<WrittenRow> {
     for (const [name, number] of owned)
       yield* collectionRows(id, textKey(name), -number, group.rowsOf(text, name));
   }
+  for (const [key, value] of group.indexes?.rows() ?? []) yield ['entries', { collection: 0, key, value }];
   for (const key of group.keys?.all() ?? []) yield ['keys', key];
 }
 

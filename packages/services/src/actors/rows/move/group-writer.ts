@@ -1,5 +1,5 @@
 /** Builds the state of a group from the rows of a kind, for a backup. Revisions, collections and messages get new numbers. */
-import type { GroupWriter, NewGroup } from '@quorate/consensus/internal';
+import type { GroupWriter, NewGroup } from '@quorate/cluster/store/format/moved-rows';
 import { invariant } from '@quorate/core';
 import type { RowChange } from '../../replicated/effects.ts';
 import type { GroupState } from '../../replicated/group-state.ts';
@@ -34,6 +34,9 @@ export function groupWriter(state: GroupState, group: NewGroup): GroupWriter {
         const owned = collections.change(actor.owned, [false, [[textOf(name), false, run.splice(0)]]]);
         actors.put(textOf(id), { ...actor, owned });
       }
+    },
+    indexes(rows) {
+      for (const { key, value } of rows) state.indexes?.restoreRow(key, value);
     },
     keys(rows) {
       for (const { id, key, expires, answer } of rows) {

@@ -1,5 +1,5 @@
 /** Backups and restores load this module by its URL. It converts between groups and rows without the app's modules. */
-import type { RowMover } from '@quorate/consensus/internal';
+import type { RowMover } from '@quorate/cluster/store/format/moved-rows';
 import { defineDurableActor } from '../../definition.ts';
 import type { GroupState } from '../../replicated/group-state.ts';
 import { groupReader } from './group-reader.ts';

@@ -1,14 +1,17 @@
-/** One definition in rows, for a tool that lacks its code. The only command is `dropMessage`. */
-import type { RowHost, RowKind, ShownRow } from '@quorate/consensus/internal';
+/** One definition in rows, for a tool that lacks its code. Its commands are `dropMessage`, `changeIndexes` and `repair`. */
+import type { RowBatch, RowChange, RowHost, RowKind } from '@quorate/cluster/store/format/actor-rows';
+import { optionInvalid } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
-import { type ActorQuery, turnMs, type WaitingMessage } from '../../message.ts';
+import { checkedIndexChange } from '../../indexes/index-change.ts';
+import { type ActorQuery, actorCommandKind, type Repair, turnMs } from '../../message.ts';
 import { droppedText, errorBody, repliesTo } from '../../replicated/message-queue.ts';
-import { textKey } from '../../replicated/pages/bytes.ts';
+import { bytesFrom, textKey } from '../../replicated/pages/bytes.ts';
+import { checkedRepair } from '../../replicated/repair.ts';
 import { Request } from '../request.ts';
 import { postOf } from '../row-format.ts';
 import { RowQueries } from './row-queries.ts';
 
-const dropAgainMs = 20;
+const commitAgainMs = 20;
 
 export class InspectedKind implements Pick<RowKind, 'propose' | 'query'> {
   readonly #host: RowHost;
@@ -26,40 +29,80 @@ export class InspectedKind implements Pick<RowKind, 'propose' | 'query'> {
   }
 
   async propose(command: unknown, _bytes: number, deadlineMs: number): Promise<() => boolean> {
-    const [, number] = command as readonly [unknown, number];
-    for (; ; await pause(this.#host.clock, dropAgainMs, this.#host.ended)) {
-      const [message] = await this.#queries.messagesAfter(number - 1, {}, { deadlineMs });
-      if (message?.number !== number) return () => false;
-      const receiver = await this.#queries.reads.stored.add({ id: textKey(message.toId) }, { deadlineMs });
-      const request = new Request<boolean>(this.#host, deadlineMs, () => undefined);
-      request.awaits = 'commit';
-      this.#drop(message, receiver).then(request.resolve.bind(request), request.reject.bind(request));
-      if (await request.promise) return () => true;
+    const isDone = await this.#perform(command as readonly unknown[], deadlineMs);
+    return () => isDone;
+  }
+
+  #perform(command: readonly unknown[], deadlineMs: number): Promise<boolean> {
+    switch (command[0]) {
+      case actorCommandKind.changeIndexes:
+        return this.#queries.changeIndexes(checkedIndexChange(command[1]), { deadlineMs });
+      case actorCommandKind.dropMessage:
+        return this.#drop(command[1] as number, deadlineMs);
+      case actorCommandKind.repair:
+        return this.#repair(checkedRepair(command), deadlineMs);
+      default:
+        throw optionInvalid('command', command[0], 'a command that needs no code of the app');
     }
   }
 
-  /** It changes the receiver's version, which voids a round that has loaded the message. @returns whether it has counted */
-  async #drop(message: WaitingMessage, receiver: ShownRow | null): Promise<boolean> {
-    const { version: base = 0, tag = 0, migrations = 0 } = receiver?.row ?? {};
-    const id = textKey(message.toId);
-    const replies = repliesTo(message, errorBody(droppedText, 'ERR_ABORTED'));
-    const lost = await this.#host.rows.commit({
+  /** It changes the receiver's version, which voids a round that has loaded the message. */
+  async #drop(number: number, deadlineMs: number): Promise<boolean> {
+    for (; ; await pause(this.#host.clock, commitAgainMs, this.#host.ended)) {
+      const [message] = await this.#queries.messagesAfter(number - 1, {}, { deadlineMs });
+      if (message?.number !== number) return false;
+      const id = textKey(message.toId);
+      const receiver = await this.#queries.reads.stored.add({ id }, { deadlineMs });
+      const { version: base = 0, tag = 0, migrations = 0 } = receiver?.row ?? {};
+      const change = {
+        id,
+        base,
+        tag,
+        migrations,
+        timers: undefined,
+        state: undefined,
+        isRemoved: receiver === null,
+      };
+      const replies = repliesTo(message, errorBody(droppedText, 'ERR_ABORTED'));
+      const sent = replies.map((reply) => ({ id, ...postOf({ ...reply, from: message.to }) }));
+      if (await this.#commit(change, { taken: [{ id, number }], sent }, deadlineMs)) return true;
+    }
+  }
+
+  async #repair([name, revision, bytes, migrations, tag]: Repair, deadlineMs: number): Promise<boolean> {
+    const id = textKey(name);
+    const state = bytes === null ? undefined : bytesFrom(bytes);
+    const isRemoved = state === undefined;
+    const contents = isRemoved ? { dropped: [{ id }], wakes: [{ id, due: null }] } : {};
+    for (; ; await pause(this.#host.clock, commitAgainMs, this.#host.ended)) {
+      const row = (await this.#queries.reads.stored.add({ id }, { deadlineMs }))?.row;
+      if ((row?.revision ?? 0) !== revision) return false;
+      const change = { id, base: row?.version ?? 0, tag, migrations, timers: undefined, state, isRemoved };
+      if (await this.#commit(change, contents, deadlineMs)) return true;
+    }
+  }
+
+  /** @returns whether it has counted */
+  #commit(change: RowChange, contents: Partial<RowBatch>, deadlineMs: number): Promise<boolean> {
+    const request = new Request<boolean>(this.#host, deadlineMs, () => undefined);
+    request.awaits = 'commit';
+    const batch = {
       kind: this.#kind,
       turnMs,
       agreedMs: 0,
       nowMs: this.#host.stamp().ms,
       defaults: [],
-      changes: [
-        { id, base, tag, migrations, timers: undefined, state: undefined, isRemoved: receiver === null },
-      ],
+      changes: [change],
       keys: [],
       wakes: [],
-      taken: [{ id, number: message.number }],
-      sent: replies.map((reply) => ({ id, ...postOf({ ...reply, from: message.to }) })),
-      // A lost attempt has taken a place in the actor's queue, so a busy receiver makes way for the next.
-      passed: [id],
+      // A lost attempt has taken a place in the actor's queue, so a busy actor makes way for the next.
+      passed: [change.id],
       held: [],
-    });
-    return lost.length === 0;
+      ...contents,
+    };
+    this.#host.rows
+      .commit(batch)
+      .then((lost) => request.resolve(lost.length === 0), request.reject.bind(request));
+    return request.promise;
   }
 }

@@ -1,5 +1,5 @@
 /** Reads that wait for their statement. One is in flight at a time, so they neither crowd out the calls nor pile up in an outage. */
-import type { RowHost } from '@quorate/consensus/internal';
+import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
 import { firstOf, Request } from '../request.ts';
 import { Steps } from '../steps.ts';
 

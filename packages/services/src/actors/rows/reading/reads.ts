@@ -1,5 +1,7 @@
 /** Reads of states and collections. None shows an actor before the timers have run that were due when the read began. */
-import type { ActorRow, RowHost, ShownRow, ShownSlice, WantedActor } from '@quorate/consensus/internal';
+
+import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
+import type { ActorRow, ShownRow, ShownSlice, WantedActor } from '@quorate/cluster/store/format/row-views';
 import { firstBatch } from '../../../state/batch.ts';
 import type { ActorQuery, ActorView, EntryPage, ListedActor, SliceRange } from '../../message.ts';
 import type { ObstacleOf } from '../../replicated/group-state.ts';

@@ -1,6 +1,6 @@
-/** Drawn programs that use only what 0.7.0 had, in the ways that depend most on the details of an execution. */
+/** Drawn programs that use the flow in the ways that depend most on the details of an execution. */
 import type { Random } from '@quorate/core';
-import { defineWorkflow, type Flow, type WorkflowDefinition } from '@quorate/services';
+import { defineWorkflow, type Flow, type ScopeOptions, type WorkflowDefinition } from '@quorate/services';
 
 const steps = { look: () => undefined, book: { run: () => undefined, undo: () => undefined } };
 
@@ -22,17 +22,23 @@ type Part = (shared: Shared) => unknown;
 export const notices = ['paid', 'shipped'];
 
 /**
+ * @param hasScopes false for a program that uses only what 0.7.0 had
  * @param elapsed the number of microtasks since the latest entry
  * @param changedAt the number of a part that is drawn differently, as after a careless deploy
  */
-export function drawProgram(random: Random, elapsed: () => number, changedAt = -1): WorkflowDefinition {
+export function drawProgram(
+  random: Random,
+  hasScopes: boolean,
+  elapsed: () => number,
+  changedAt = -1,
+): WorkflowDefinition {
   let count = 0;
   const draw = (from: Random, depth: number): Part => {
     const own = ++count === changedAt ? from.fork('changed') : from;
     let inners = 0;
     const inner = () => draw(own.fork(`part ${inners++}`), depth - 1);
     const isLeaf = depth === 0 || (depth < 3 && own.chance(0.3));
-    const part = isLeaf ? drawLeaf(own) : drawComposite(own, inner);
+    const part = isLeaf ? drawLeaf(own) : drawComposite(own, inner, hasScopes);
     const mark = own.below(100);
     // Without this wrapper, the code gets the flow's own promise.
     if (own.chance(0.4)) return part;
@@ -86,7 +92,7 @@ function drawLeaf(random: Random): Part {
     [10, ({ flow }) => flow.sleep(count)],
     [20, ({ flow }) => flow.waitFor(name)],
     [6, ({ flow, trail }) => flow.call('stock', 'one')['note']?.(trail)],
-    [12, ({ flow, trail }) => flow.child('parcel', trail)],
+    [12, ({ flow, trail }) => flow.child('parcel', trail, { version: 1 })],
     [15, () => microtasks(count)],
     [6, ({ kept }) => kept],
     [4, () => microtasks(count).then(() => Promise.reject(new Error('refused')))],
@@ -94,7 +100,7 @@ function drawLeaf(random: Random): Part {
   ]);
 }
 
-function drawComposite(random: Random, inner: () => Part): Part {
+function drawComposite(random: Random, inner: () => Part, hasScopes: boolean): Part {
   const [first, second] = [inner(), inner()];
   const count = random.below(16);
   const both = (shared: Shared) => [first(shared), second(shared)];
@@ -113,7 +119,16 @@ function drawComposite(random: Random, inner: () => Part): Part {
   const chained = (shared: Shared) =>
     (shared.tail = shared.tail.then(() => first(shared)).catch(() => 'lost'));
   const submitted = (shared: Shared) => shared.submit(async () => first(shared));
+  const scoped = (options: ScopeOptions) => (shared: Shared) =>
+    shared.flow.scope(() => first(shared), options);
+  const scopes: [number, Part][] = [
+    [4, scoped({})],
+    [3, scoped({ final: true })],
+    [5, (shared) => scoped({})(shared).catch(() => second(shared))],
+    [5, (shared) => scoped({ timeoutMs: 1 + count })(shared).catch(() => second(shared))],
+  ];
   return pick<Part>(random, [
+    ...(hasScopes ? scopes : []),
     [5, series],
     [4, (shared) => Promise.all(both(shared))],
     [4, (shared) => Promise.race(both(shared))],

@@ -2,9 +2,9 @@
 import { setImmediate } from 'node:timers';
 import { type Clock, type Random, seededRandom } from '@quorate/core';
 import type { Execution } from '../../../../src/workflows/execution.ts';
+import type { PendingOperation } from '../../../../src/workflows/pending-operations.ts';
 import type { Entry, Event, RunState } from '../../../../src/workflows/run-format.ts';
 import type { newExecution } from '../../../../src/workflows/run-reader.ts';
-import type { Wish } from '../../../../src/workflows/wishes.ts';
 import type { codeOf } from '../../../../src/workflows/workflow-code.ts';
 import { drawProgram, notices } from './programs.ts';
 
@@ -18,7 +18,7 @@ const microtasksMax = 30;
 const clock = { defer: (then: () => void) => void setImmediate(then) } as Clock;
 
 /** In a quarter of the seeds, other code takes the run over, mostly with `force`. */
-export async function transcriptOf(release: Release, seed: number): Promise<string[]> {
+export async function transcriptOf(release: Release, seed: number, hasScopes: boolean): Promise<string[]> {
   const random = seededRandom(seed);
   const history = new DrawnHistory(random.fork('history'));
   const lines: string[] = [];
@@ -29,7 +29,7 @@ export async function transcriptOf(release: Release, seed: number): Promise<stri
   const execute = async (isForced: boolean, lengthMax: number, changedAt?: number): Promise<void> => {
     const code = release.codeOf(
       'order',
-      drawProgram(random.fork('program'), () => elapsed, changedAt),
+      drawProgram(random.fork('program'), hasScopes, () => elapsed, changedAt),
     );
     const state = { runId: 'unique', version: 1, cancelled: 'no', isForced } as RunState;
     const execution = release.newExecution(code, 'run', state, clock);
@@ -50,17 +50,17 @@ export async function transcriptOf(release: Release, seed: number): Promise<stri
 }
 
 /** In a forced run that has stopped, 0.7.0 forgets such an entry, and waits for ever if the code asks for it later. */
-function isUnaskedPause(entry: Entry, { wishes }: Execution): boolean {
+function isUnaskedPause(entry: Entry, { operations }: Execution): boolean {
   return (
-    entry.kind === 'settled' && entry.key.startsWith('sleep after') && wishes.get(entry.key) === undefined
+    entry.kind === 'settled' && entry.key.startsWith('sleep after') && operations.get(entry.key) === undefined
   );
 }
 
-function describe(entry: Entry, execution: Execution, fresh: readonly Wish[]): string {
-  const { end, problem, waitingFor, wishes } = execution;
+function describe(entry: Entry, execution: Execution, fresh: readonly PendingOperation[]): string {
+  const { end, problem, objection, waitingFor, operations } = execution;
   return JSON.stringify({
     after: `${entry.kind} ${'key' in entry ? entry.key : ''}`,
-    open: Array.from(wishes, ({ key, print, isAsked }) => `${key} ${print} ${isAsked}`),
+    open: Array.from(operations, ({ key, print, isAsked }) => `${key} ${print} ${isAsked}`),
     mayBegin: fresh.map(({ key, work }) =>
       // Whether the first attempt of a step in an undo is announced is the one allowed difference.
       work.kind === 'step'
@@ -68,7 +68,8 @@ function describe(entry: Entry, execution: Execution, fresh: readonly Wish[]): s
         : [key, work.kind === 'sleep' ? work.ms : work.to],
     ),
     waitingFor,
-    isStuck: problem !== undefined,
+    // An objection stops a run without changing what it asks for.
+    isStuck: problem !== objection,
     end: end && [end.status, end.result, end.error?.message, end.undoErrors?.map(({ message }) => message)],
   });
 }
@@ -78,7 +79,7 @@ class DrawnHistory {
   readonly entries: Entry[] = [];
   readonly #random: Random;
   /** What a worker may have begun. */
-  #begun: Wish[] = [];
+  #begun: PendingOperation[] = [];
   /** The keys of the sleeps, calls and children that the actor has. It does not learn that a sleep was dropped. */
   readonly #asked: string[] = [];
   readonly #fromCallers: Event[];
@@ -97,12 +98,12 @@ class DrawnHistory {
     this.#begun = [];
   }
 
-  takeFresh(entry: Entry, { wishes }: Execution): Wish[] {
+  takeFresh(entry: Entry, { operations }: Execution): PendingOperation[] {
     if (entry.kind === 'cancelled' && entry.isQuiet)
-      this.#begun = this.#begun.filter((wish) => wishes.get(wish.key) === wish);
+      this.#begun = this.#begun.filter((operation) => operations.get(operation.key) === operation);
     else if (entry.kind === 'asked' || entry.kind === 'settled')
       this.#begun = this.#begun.filter(({ key }) => key !== entry.key);
-    const fresh = wishes.takeFresh();
+    const fresh = operations.takeFresh();
     this.#begun.push(...fresh);
     return fresh;
   }
@@ -126,8 +127,8 @@ class DrawnHistory {
     if (cancellation >= 0 && begun.some(({ key }) => key.startsWith('cancel of')) && random.chance(0.5))
       return this.#fromCallers.splice(cancellation, 1)[0];
     const at = random.below(choices);
-    const wish = begun[at];
-    if (wish !== undefined) return this.#carryOut(wish);
+    const operation = begun[at];
+    if (operation !== undefined) return this.#carryOut(operation);
     const [key = ''] = this.#asked.splice(at - begun.length, 1);
     if (key.startsWith('sleep')) return { kind: 'settled', key, ok: true };
     return random.chance(0.9)
@@ -135,7 +136,7 @@ class DrawnHistory {
       : { kind: 'settled', key, ok: false, error: { message: key } };
   }
 
-  #carryOut({ key, print, work, isAsked }: Wish): Event {
+  #carryOut({ key, print, work, isAsked }: PendingOperation): Event {
     const random = this.#random;
     if (work.kind !== 'step') {
       this.#asked.push(key);

@@ -1,0 +1,246 @@
+/** Queries through the releases of an app. The log and the rows run the same cases. */
+import type { Cluster } from '@quorate/cluster';
+import { environmentOf } from '@quorate/cluster/groups/environment';
+import type { Clock } from '@quorate/core';
+import { expect } from 'vitest';
+import { dropUnusedIndexes, hourMs, readHeads, reindex } from '../../../src/actors/indexes/index-upkeep.ts';
+import { type ActorGroup, effectsVersion } from '../../../src/actors/message.ts';
+import { idsOf, patient, store, type Tickets } from './desk.ts';
+
+/** Stops the former release, and starts this one on the same data. */
+export type Deploy = (release: string) => Promise<{ cluster: Cluster; tickets: Tickets }>;
+
+const ofOwner = (tickets: Tickets, owner: string) => tickets.query('byOwner', { prefix: [owner] }, patient);
+const words = (length: number) => Array.from({ length }, (_, at) => `w${at}`);
+export const ranked = (count: number, fields: object) =>
+  Object.fromEntries(Array.from({ length: count }, (_, rank) => [`t${rank}`, { rank, ...fields }]));
+
+export function groupOf(cluster: Cluster): Promise<ActorGroup> {
+  const options = { ...patient, stateMachine: 'tickets', version: effectsVersion };
+  return environmentOf(cluster).openRows?.('tickets', patient) ?? cluster.openGroup('tickets', options);
+}
+
+/** Runs the upkeep of code without indexes for so many hours, which take no time. */
+async function runFor(hours: number, cluster: Cluster, fromMs: number): Promise<void> {
+  const ending = new AbortController();
+  let passed = 0;
+  const clock = {
+    wallMs: () => fromMs + passed * hourMs,
+    after: (_: number, run: () => void) =>
+      cluster.clock.after(0, () => (passed++ < hours ? run() : ending.abort())),
+  };
+  await dropUnusedIndexes(await groupOf(cluster), clock as Clock, () => false, ending.signal);
+}
+
+const problemsOf = async (cluster: Cluster) => (await cluster.health(patient)).problems.join();
+
+/** No process may have the tickets open, because it could finish the scan. */
+export async function expectBackfillInMetrics(cluster: Cluster): Promise<void> {
+  expect(await cluster.prometheus(patient)).not.toContain('backfill_actors{');
+  await reindex(await groupOf(cluster), patient);
+  expect(await cluster.prometheus(patient)).toContain(
+    'quorate_actor_index_backfill_actors{definition="tickets"} 0',
+  );
+}
+
+export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
+  async 'values sort within their types, and a range keeps to the type of its bound'(deploy) {
+    const { tickets } = await deploy('indexed');
+    const sorted = [
+      null,
+      false,
+      true,
+      -1,
+      2,
+      'a',
+      'b',
+      new Date(-1),
+      new Date(9),
+      -300n,
+      -2n,
+      0n,
+      256n,
+      Number.NaN,
+    ];
+    const ids = sorted.map((_, at) => `t${99 - at}`);
+    await store(tickets, Object.fromEntries(sorted.map((due, at) => [ids[at], { due }])));
+    const dues = async (range: object) =>
+      (await tickets.query('byDue', range, patient)).actors.map(({ state }) => state.due);
+    expect(await dues({})).toEqual(sorted);
+    expect(await dues({ prefix: [null] })).toEqual([null]);
+    expect(await dues({ to: 2 })).toEqual([-1]);
+    expect(await dues({ from: new Date(0) })).toEqual([new Date(9)]);
+    expect(await dues({ to: 1n, reverse: true })).toEqual([0n, -2n, -300n]);
+    const refused = [
+      { prefix: [undefined] },
+      { prefix: [Number.NaN] },
+      { from: 1, to: 'a' },
+      { to: '日'.repeat(43) },
+    ];
+    for (const range of [...refused, { from: null }, { limit: 1_001 }, { where: 1 }])
+      await expect(dues(range)).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
+    await expect(tickets.query('byTag', {}, patient)).rejects.toThrow('one item of the array tags');
+  },
+
+  async 'a cursor hides its values, and only its own index takes it'(deploy) {
+    const { tickets } = await deploy('indexed');
+    await store(tickets, { secret: { owner: 'hidden' }, other: { owner: 'z' } });
+    const { next = '' } = await tickets.query('byOwner', { limit: 1 }, patient);
+    expect(Buffer.from(next, 'base64url').toString('latin1')).not.toMatch(/hidden|secret/);
+    expect((await tickets.query('byOwner', { limit: 1 }, patient)).next).toBe(next);
+    expect(idsOf(await tickets.query('byOwner', { prefix: ['zz'], after: next }, patient))).toEqual([]);
+    const foreign = { code: 'ERR_CURSOR_INVALID' };
+    await expect(tickets.query('byDue', { after: next }, patient)).rejects.toMatchObject(foreign);
+    for (const after of ['', next.slice(4)])
+      await expect(tickets.query('byOwner', { after }, patient)).rejects.toMatchObject(foreign);
+  },
+
+  async 'a page has its limit of large states, and a live page that cannot have it fails'(deploy) {
+    const { tickets } = await deploy('indexed');
+    await store(tickets, ranked(12, { note: 'x'.repeat(500_000) }));
+    expect((await tickets.query('byOwner', { limit: 8 }, patient)).actors).toHaveLength(8);
+    const cut = await tickets.query('byOwner', {}, patient);
+    const rest = await tickets.query('byOwner', { after: cut.next }, patient);
+    expect([cut.actors.length, rest.actors.length]).toEqual([9, 3]);
+    const live = tickets.watchQuery('byOwner', {}, patient)[Symbol.asyncIterator]();
+    await expect(live.next()).rejects.toMatchObject({ code: 'ERR_OPTION_INVALID' });
+  },
+
+  async 'a backfill takes whatever is stored, and a rollback is repaired'(deploy) {
+    let { tickets } = await deploy('plain');
+    await store(tickets, { ...ranked(600, { owner: 'ada' }), wordy: { tags: words(1_001) } });
+    ({ tickets } = await deploy('indexed'));
+    const countOf = async (owner: string) =>
+      (await tickets.query('byOwner', { prefix: [owner], limit: 0, countUpTo: 999 }, patient)).count;
+    expect(await countOf('ada')).toBe(600);
+    await store(tickets, { wordy: { note: 'closed' } });
+    expect(idsOf(await tickets.query('byTag', { prefix: ['w1000'] }, patient))).toEqual(['wordy']);
+    await expect(store(tickets, { wordy: { tags: words(1_002) } })).rejects.toThrow('at most 1000 distinct');
+
+    ({ tickets } = await deploy('plain'));
+    await store(tickets, ranked(300, { owner: 'bo' }));
+    await tickets.at('t599', patient).remove();
+    ({ tickets } = await deploy('indexed'));
+    expect([await countOf('ada'), await countOf('bo')]).toEqual([299, 300]);
+  },
+
+  async 'an actor whose record fits into no command stalls no scan, and can be found and called'(deploy) {
+    let { tickets } = await deploy('plain');
+    const tags = Array.from({ length: 150_000 }, (_, at) => at);
+    await store(tickets, { huge: { owner: 'bo', tags }, later: { owner: 'ada' } });
+    ({ tickets } = await deploy('indexed'));
+    expect(idsOf(await ofOwner(tickets, 'ada'))).toEqual(['later']);
+    await store(tickets, { huge: { owner: 'ada' } });
+    expect(idsOf(await ofOwner(tickets, 'ada'))).toEqual(['huge', 'later']);
+    expect(idsOf(await tickets.query('byTag', { prefix: [7 as never] }, patient))).toEqual(['huge']);
+  },
+
+  async 'a migration of other fields hides no actor, even if it throws or is rolled back'(deploy) {
+    let { tickets, cluster } = await deploy('indexed');
+    await store(tickets, { a: { owner: 'ada', note: ' a ' }, broken: { owner: 'bo', note: null } });
+    await ofOwner(tickets, 'ada');
+    await tickets.query('byTag', { prefix: [''] }, patient);
+    const heads = await readHeads(await groupOf(cluster), patient);
+    ({ tickets, cluster } = await deploy('trimmed'));
+    expect((await ofOwner(tickets, 'ada')).actors).toMatchObject([{ id: 'a', state: { note: 'a' } }]);
+    const [broken] = (await ofOwner(tickets, 'bo')).actors;
+    expect(() => broken?.state).toThrow('migrations[0] failed for the actor "broken"');
+    expect(await readHeads(await groupOf(cluster), patient), 'nothing was scanned').toEqual(heads);
+    await store(tickets, { a: { rank: 1 } });
+    ({ tickets } = await deploy('indexed'));
+    expect(idsOf(await tickets.query('byOwner', {}, patient))).toEqual(['a', 'broken']);
+  },
+
+  async 'a migration that changes an indexed field fails its actor'(deploy) {
+    let { tickets } = await deploy('indexed');
+    await store(tickets, { a: { owner: 'ada' }, b: { owner: 'BO' } });
+    await ofOwner(tickets, 'ada');
+    ({ tickets } = await deploy('shouting'));
+    const advice = 'it changes a field of the index "byOwner"';
+    await expect(tickets.get('a', patient)).rejects.toThrow(advice);
+    await expect(store(tickets, { a: {} })).rejects.toThrow(advice);
+    await store(tickets, { b: { rank: 1 } });
+    expect((await ofOwner(tickets, 'BO')).actors).toMatchObject([{ state: { rank: 1 } }]);
+  },
+
+  async 'an actor that cannot be indexed fails the query, which names it'(deploy) {
+    await store((await deploy('plain')).tickets, { broken: { note: null } });
+    const { tickets } = await deploy('trimmed');
+    const lacking = {
+      code: 'ERR_UPGRADE_PENDING',
+      message: expect.stringContaining('lacks the actor "broken"'),
+    };
+    await expect(ofOwner(tickets, 'ada')).rejects.toMatchObject(lacking);
+  },
+
+  async 'lists agree with get about defaults'(deploy) {
+    await store((await deploy('plain')).tickets, { old: {} });
+    const ofPriority = async (tickets: Tickets, priority: string) =>
+      idsOf(await tickets.query('byPriority', { prefix: [priority] }, patient));
+    let { tickets } = await deploy('low');
+    await store(tickets, { unset: { priority: 'none' } });
+    await tickets.at('unset', patient).unset('priority');
+    expect(await ofPriority(tickets, 'low')).toEqual(['old', 'unset']);
+    await store((await deploy('plain')).tickets, { later: {} });
+    ({ tickets } = await deploy('high'));
+    expect(await ofPriority(tickets, 'high')).toEqual(['later', 'old', 'unset']);
+    expect(await tickets.get('old', patient)).toMatchObject({ priority: 'high' });
+  },
+
+  async 'an edited migration never lists a wrong actor, and its omissions are found'(deploy) {
+    await store((await deploy('plain')).tickets, { a: {} });
+    const ofLead = async (tickets: Tickets, lead: string) =>
+      idsOf(await tickets.query('byLead', { prefix: [lead] }, patient));
+    expect(await ofLead((await deploy('ada')).tickets, 'ada')).toEqual(['a']);
+    const edited = await deploy('bo');
+    expect([await ofLead(edited.tickets, 'ada'), await ofLead(edited.tickets, 'bo')]).toEqual([[], ['a']]);
+    const { tickets } = await deploy('ada');
+    for await (const page of tickets.watchQuery('byLead', { prefix: ['ada'] }, patient))
+      if (page.actors.length > 0) break;
+  },
+
+  async 'a migration whose result varies is stored'(deploy) {
+    await store((await deploy('plain')).tickets, { a: {} });
+    const { tickets } = await deploy('random');
+    const lead = (await tickets.query('byLead', {}, patient)).actors[0]?.state.lead ?? '';
+    expect(idsOf(await tickets.query('byLead', { prefix: [lead] }, patient))).toEqual(['a']);
+  },
+
+  async 'a forced scan shows in the health until a process of the app has finished it'(deploy) {
+    const first = await deploy('indexed');
+    await store(first.tickets, { a: { owner: 'ada' } });
+    await ofOwner(first.tickets, 'ada');
+    await first.tickets.close();
+    const group = await groupOf(first.cluster);
+    expect((await reindex(group, patient)).sort()).toEqual(['byDue', 'byOwner', 'byTag']);
+    expect(await problemsOf(first.cluster)).toContain('builds the index');
+    await expect(group.propose([13, { heads: [['short', null, '']], actors: [] }], patient)).rejects.toThrow(
+      'heads',
+    );
+    const { tickets, cluster } = await deploy('indexed');
+    expect(idsOf(await ofOwner(tickets, 'ada'))).toEqual(['a']);
+    expect(await problemsOf(cluster)).not.toContain('builds the index');
+  },
+
+  async 'an index is dropped after a week of code without it, and can come back'(deploy) {
+    const first = await deploy('indexed');
+    await store(first.tickets, {
+      a: { owner: 'ada', tags: words(1_000) },
+      b: { tags: words(1_000) },
+      c: { tags: words(99) },
+    });
+    const { next } = await first.tickets.query('byOwner', { limit: 1 }, patient);
+    const { cluster, tickets: plain } = await deploy('plain');
+    const stored = async () => (await readHeads(await groupOf(cluster), patient))?.size;
+    await runFor(7 * 24 - 1, cluster, 0);
+    expect(await stored()).toBe(3);
+    await runFor(1, cluster, 1_000 * hourMs);
+    expect(await stored()).toBe(0);
+    await plain.at('b', patient).remove();
+    const { tickets } = await deploy('indexed');
+    expect(idsOf(await tickets.query('byTag', { prefix: ['w999'] }, patient))).toEqual(['a']);
+    await expect(tickets.query('byOwner', { after: next }, patient)).rejects.toMatchObject({
+      code: 'ERR_CURSOR_INVALID',
+    });
+  },
+};

@@ -1,0 +1,77 @@
+/** The work of an index in the log, counted in pages and in woken queries. */
+import { indexStatus } from '@quorate/cluster/store/format/row-indexes';
+import type { NotYet } from '@quorate/consensus';
+import { expect, test } from 'vitest';
+import { TopicIndex } from '../../../../consensus/src/replica/topic-index.ts';
+import { type Index, indexesOf, recordIn } from '../../../src/actors/indexes/declared-index.ts';
+import { digestOf } from '../../../src/actors/indexes/index-page.ts';
+import { queryOf } from '../../../src/actors/indexes/query-options.ts';
+import { TreeIndexes } from '../../../src/actors/indexes/tree-indexes.ts';
+import { ActorTable, noTimers } from '../../../src/actors/replicated/actor-table.ts';
+import { Defaults } from '../../../src/actors/replicated/defaults.ts';
+import { packState } from '../../../src/actors/replicated/packed-state.ts';
+import { u32 } from '../../../src/actors/replicated/pages/bytes.ts';
+import { Tree } from '../../../src/actors/replicated/pages/tree.ts';
+
+const index = indexesOf({ byOwner: ['owner', 'rank'] }, { owner: '', rank: 0 }).get('byOwner') as Index;
+
+function deskOf(count: number, owners: number) {
+  const pages: Buffer[] = [];
+  const [waiting, woken] = [new TopicIndex<string>(), new Set<string>()];
+  let visits = 0;
+  const view = (number: number): Buffer => {
+    visits++;
+    pages[number] ??= Buffer.alloc(4_096);
+    return pages[number];
+  };
+  const tree = new Tree({
+    get count() {
+      return pages.length;
+    },
+    view,
+    edit: view,
+  });
+  const actors = new ActorTable();
+  const indexes = new TreeIndexes(tree, actors, new Defaults());
+  const context = { leaseTimeMs: 0, notify: (topic: string) => waiting.moveMatching(topic, woken) };
+  indexes.restoreRow(`\0${index.identity}`, String.fromCharCode(indexStatus.ready) + u32(0) + u32(0));
+  const set = (id: string, owner: string, rank: number): void => {
+    actors.put(id, { state: packState({ owner, rank }), timers: noTimers });
+    const record = index.identity + recordIn(index, id, [owner, rank]);
+    indexes.noteChange(id, [Buffer.from(record, 'latin1')], context);
+  };
+  for (let at = 0; at < count; at++) set(`t${at}`, `u${at % owners}`, at);
+  const pageOf = (owner: string, more = {}, seen?: string) =>
+    indexes.query(queryOf(index, { prefix: [owner], limit: 20, ...more }).range, seen);
+  const visitsOf = (work: (at: number) => unknown): number => {
+    visits = 0;
+    for (let at = 0; at < 50; at++) work(at);
+    return visits;
+  };
+  return { indexes, set, pageOf, visitsOf, waiting, woken };
+}
+
+test('a call and a page visit at most twice as many pages among forty times the actors', () => {
+  const [few, many] = [1_000, 40_000].map((count) => {
+    const { set, pageOf, visitsOf, indexes } = deskOf(count, 10);
+    expect(pageOf('u1', { from: 500 })).toMatchObject({ rows: { length: 20 }, hasMore: true });
+    expect(indexes.scan({ from: '' }).actors).toHaveLength(512);
+    return {
+      call: visitsOf((at) => set(`t${at}`, 'u1', 17 * at)),
+      page: visitsOf((at) => pageOf('u1', { from: 10 * at })),
+    };
+  });
+  expect(many?.call).toBeLessThanOrEqual(2 * (few?.call ?? 0));
+  expect(many?.page).toBeLessThanOrEqual(2 * (few?.page ?? 0));
+}, 60_000);
+
+test.for([{}, { countUpTo: 100 }])('a call wakes only the live queries of its owners, with %j', (options) => {
+  const { set, pageOf, waiting, woken } = deskOf(2_000, 2_000);
+  for (let at = 0; at < 2_000; at++) {
+    const seen = digestOf(pageOf(`u${at}`, options) as never);
+    waiting.add(`u${at}`, (pageOf(`u${at}`, options, seen) as NotYet).topics);
+  }
+  set('t1', 'u1', -1);
+  set('t2', 'u30', 2);
+  expect([...woken].sort()).toEqual(['u1', 'u2', 'u30']);
+});
