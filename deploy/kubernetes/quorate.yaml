@@ -8,7 +8,7 @@
 # Clients in the same namespace connect to q-0.q:7400, q-1.q:7400 and q-2.q:7400. For clients in other
 # namespaces, write the full names, such as q-0.q.NAMESPACE.svc, into "nodes".
 # Changing "replicas" does not change the members: see docs/operations/members.md.
-# Update the pods with rollout.sh. For that and for work on a volume, see docs/operations/kubernetes.md.
+# Update the pods with rollout.sh. For that and for work on a volume, see docs/deploy/kubernetes.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:

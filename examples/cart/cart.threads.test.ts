@@ -1,4 +1,4 @@
-/** The test that docs/start/developing.md shows. */
+/** The test that docs/guides/testing.md shows. */
 import { DurableActors } from 'quorate/services';
 import { simulateCluster } from 'quorate/simulation';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** The program of docs/guides/etcd.md, as two instances on one etcd. */
+/** The program of docs/deploy/etcd.md, as two instances on one etcd. */
 import { expect, test } from 'vitest';
 import { RealEtcd } from '../../packages/storage/test/stores/etcd/real-etcd.ts';
 import { runExample } from '../run-example.ts';

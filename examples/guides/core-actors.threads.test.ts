@@ -1,4 +1,4 @@
-/** The code of docs/guides/core-actors.md that is not part of the crawler. */
+/** The code of docs/guides/thread-pools.md that is not part of the crawler. */
 import { createReadStream, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';

@@ -1,4 +1,4 @@
-/** The code of docs/guides/core-actors.md on `startPool` that is not part of the smallest pool. */
+/** The code of docs/guides/thread-pools.md on `startPool` that is not part of the smallest pool. */
 import { createHistogram } from 'node:perf_hooks';
 import { type ActorRef, calls, startPool } from 'quorate/core';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** The member of the pool that gets its callers' context in docs/guides/core-actors.md. */
+/** The member of the pool that gets its callers' context in docs/guides/thread-pools.md. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { defineActor, methods } from 'quorate/core';
 

@@ -1,4 +1,4 @@
-/** The program of docs/guides/postgres.md, as two instances on one database. */
+/** The program of docs/deploy/postgres.md, as two instances on one database. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';

@@ -35,7 +35,7 @@ const program = `
 test('sharp survives growth, recycling, renewal and shrinking, and the process ends by itself', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-pool-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const guide = readFileSync(join(root, 'docs/guides/core-actors.md'), 'utf8');
+  const guide = readFileSync(join(root, 'docs/guides/thread-pools.md'), 'utf8');
   const app = new App(join(folder, 'app'));
   app.write('package.json', { private: true, type: 'module' });
   app.write('workers/images.js', images);

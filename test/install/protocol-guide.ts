@@ -7,7 +7,7 @@ import type { App } from './app.ts';
 
 /** @returns the blocks in one language, in their order */
 export function guideBlocks(language: 'sh' | 'diff' | 'text'): string[] {
-  const guide = readFileSync(join(root, 'docs/guides/protocols.md'), 'utf8');
+  const guide = readFileSync(join(root, 'docs/consensus/protocols.md'), 'utf8');
   const blocks = [...guide.matchAll(/^```(\w*)\n([\s\S]*?)\n```$/gm)];
   return blocks.filter((block) => block[1] === language).map(([, , text = '']) => text);
 }

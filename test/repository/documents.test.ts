@@ -239,7 +239,7 @@ function misunderstood(line: string): string[] {
   return isScenario ? wrong : [...wrong, `${line}: no such scenario`];
 }
 
-const rules = read('docs/internals/RULES.md')
+const rules = read('docs/internals/papers.md')
   .split('\n')
   .filter((line) => line.startsWith('| ') && !/^\| (rule|property) \|/.test(line));
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const pages = ['guides/machines.md', 'operations/runbook.md', 'operations/members.md'];
+const pages = ['deploy/machines.md', 'operations/runbook.md', 'operations/members.md'];
 
 /** Each block without its indentation. */
 export function shellBlocks(): string[] {

@@ -287,8 +287,8 @@ describe('files', () => {
 describe('prose', () => {
   const documents = ['README.md', ...filesBelow('docs', '.md')].map(read);
 
-  test('every citation key resolves in docs/internals/REFERENCES.md', () => {
-    const references = readFileSync(join(root, 'docs/internals/REFERENCES.md'), 'utf8');
+  test('every citation key resolves in docs/internals/papers.md', () => {
+    const references = readFileSync(join(root, 'docs/internals/papers.md'), 'utf8');
     const keys = new Set([...references.matchAll(/^\| `(\w+)` \|/gm)].map((match) => match[1] as string));
     // A block of code in a page can have an array with one class in it.
     const withoutBlocks = (text: string): string => text.replaceAll(/^```[\s\S]*?^```/gm, '');

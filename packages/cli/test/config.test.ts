@@ -133,7 +133,7 @@ test.each([
   expect(errorOf(valid, content)).toMatch(message);
 });
 
-test.each(['docs/guides/machines.md', 'docs/reference/command.md'])('the files in %s are valid', (page) => {
+test.each(['docs/deploy/machines.md', 'docs/reference/command.md'])('the files in %s are valid', (page) => {
   const text = readFileSync(join(import.meta.dirname, '../../..', page), 'utf8');
   const files = [...text.matchAll(/^```json\n(\{\n[\s\S]*?)^```/gm)].map(([, json = '']) => json);
   expect(files).not.toEqual([]);

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The commands with members that have addresses, in the steps of docs/guides/machines.md. */
+/** The commands with members that have addresses, in the steps of docs/deploy/machines.md. */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

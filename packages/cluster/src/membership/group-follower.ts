@@ -3,7 +3,7 @@
  *
  * Group 0 decides who the members are, and the other groups follow it. A request to one of those names the epoch that was
  * read before the members of group 0 were confirmed. So once a group has ended an epoch after a change of group 0, no
- * request that was planned for the earlier members can succeed. See docs/design/operations.md.
+ * request that was planned for the earlier members can succeed. See docs/internals/cluster.md.
  */
 
 import type { EpochChange } from '@quorate/consensus/format/message';

@@ -1,6 +1,6 @@
 /**
  * The hand-over: services that keep data beside the log move it off a node before that node leaves or is wiped.
- * The reasons for its phases are in docs/design/operations.md.
+ * The reasons for its phases are in docs/internals/cluster.md.
  */
 import { CodedError, hasCode, messageOf, type NodeId, type Timer } from '@quorate/core';
 import { onAbort } from '@quorate/core/internal';

@@ -1,6 +1,6 @@
 /**
  * The procedure that changes the members or the algorithm, on every host. Data and placed groups move first, then group
- * 0, then the other groups. If the caller dies, `change-finisher.ts` does the rest. See docs/design/operations.md.
+ * 0, then the other groups. If the caller dies, `change-finisher.ts` does the rest. See docs/internals/cluster.md.
  */
 import { hasCode, messageOf, type NodeId, optionInvalid } from '@quorate/core';
 import type { AdminOperation, AdminOperations } from '../groups/admin-operation.ts';

@@ -1,6 +1,6 @@
 /**
  * Measures how much the databases of a node may still grow. A node that is near its limit tells its peers, because it has
- * to store whatever their leaders accept. docs/design/sql.md has the reasons. A node without a database measures its
+ * to store whatever their leaders accept. docs/internals/sql.md has the reasons. A node without a database measures its
  * disk only for the health.
  */
 

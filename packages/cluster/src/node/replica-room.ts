@@ -2,7 +2,7 @@
  * Decides whether this node has the memory and the disk for another replica, and keeps them free while it is copied.
  *
  * V8 does not tell how much of a heap belongs to one object graph. So a node that has the replica divides the memory
- * that it has taken since its start among its groups, in proportion to their stored bytes. See docs/design/operations.md.
+ * that it has taken since its start among its groups, in proportion to their stored bytes. See docs/internals/cluster.md.
  */
 
 import type {

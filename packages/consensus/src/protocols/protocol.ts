@@ -6,7 +6,7 @@
  * its seed, and never awaits. The replica carries out the effects in the order in which they were emitted.
  *
  * The terms here are neutral; each protocol uses the terms of its paper internally. An *index* is Raft's index and
- * Paxos's slot. A *reign* is Raft's term and Paxos's ballot. `docs/reference/GLOSSARY.md` maps them.
+ * Paxos's slot. A *reign* is Raft's term and Paxos's ballot. `docs/reference/glossary.md` maps them.
  */
 import type { Brand, NodeId } from '@quorate/core';
 import type { LogEntry } from '@quorate/storage';

@@ -7,7 +7,7 @@
  *
  * With `acceptReplayedState` every replica begins in doubt, because two replays need not agree, but takes part in the
  * protocol. The one that is elected accepts its own state, and the others copy it.
- * docs/design/state-checks.md has the reasons.
+ * docs/internals/replication.md has the reasons.
  */
 import type { Clock, CodedError, NodeId } from '@quorate/core';
 import type { ReplicaMessage } from '../format/message.ts';

@@ -3,7 +3,7 @@
  *
  * A task that has lost several workers is a *suspect*: it may be what ends them. One that could fail at its next loss is a
  * *rival*. Other tasks pass those that have to wait. `queue/rival-watch.ts` decides when a rival starts and which one is to
- * blame, and `docs/design/jobs.md` has the argument.
+ * blame, and `docs/internals/services.md` has the argument.
  */
 
 import { type Failure, failureOf } from '../format/job-messages.ts';

@@ -1,4 +1,4 @@
-/** What the public API promises in every way to run, and the differences that docs/reference/ways.md lists. */
+/** What the public API promises in every way to run, and the differences that docs/deploy/ways.md lists. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -2,7 +2,7 @@
  * An independent variant of Omni-Paxos [OmniPaxos], for experiments: ballot leader election chooses a server, and
  * Sequence Paxos replicates its log.
  *
- * This folder uses only the public API, and is loaded like any custom protocol. `docs/internals/DEVIATIONS.md` says
+ * This folder uses only the public API, and is loaded like any custom protocol. `docs/internals/papers.md` says
  * which of the authors' descriptions it was compared with, and where it differs. The paper's text was not among them.
  */
 import type { Input, LogIndex, Protocol, ProtocolStatus } from '@quorate/consensus';

@@ -2,7 +2,7 @@
  * An independent variant of QuePaxa [QuePaxa], for experiments: randomized consensus in each slot, with a fast path for
  * one proposer and without elections. `register.ts` and `round.ts` hold the algorithm for one slot.
  *
- * This folder uses only the public API, and is loaded like any custom protocol. `docs/internals/DEVIATIONS.md` says
+ * This folder uses only the public API, and is loaded like any custom protocol. `docs/internals/papers.md` says
  * where it differs from the paper.
  */
 import type { Input, LogIndex, Protocol, ProtocolStatus } from '@quorate/consensus';

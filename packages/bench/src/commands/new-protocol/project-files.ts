@@ -31,7 +31,7 @@ npm run sim      # simulate faults, beside Raft and Multi-Paxos
 npm run bench    # measure all three, and write report.html
 npm run demo     # watch five nodes run it in a browser`;
 
-export const guide = 'node_modules/quorate/docs/guides/protocols.md';
+export const guide = 'node_modules/quorate/docs/consensus/protocols.md';
 
 const compilerOptions = {
   target: 'ES2022',

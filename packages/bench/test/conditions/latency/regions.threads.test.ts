@@ -67,7 +67,7 @@ test.each([
 });
 
 test('the commands of the guide answer its question', async () => {
-  const guide = readFileSync(new URL('../../../../../docs/guides/regions.md', import.meta.url), 'utf8');
+  const guide = readFileSync(new URL('../../../../../docs/consensus/regions.md', import.meta.url), 'utf8');
   const directory = temporaryDirectory();
   writeFileSync(join(directory, 'regions.csv'), /```csv\n([^`]*)```/.exec(guide)?.[1] ?? '');
   const [sweep, failover, swap, ...more] = [

@@ -3,7 +3,7 @@
  * for applied log entries and for buffers that are garbage.
  *
  * A reading includes garbage. So any reading can lower the level, but only one after a collection can raise it.
- * docs/design/storage.md has the reasons.
+ * docs/internals/storage.md has the reasons.
  */
 
 import type { NodeFindings, Shortage } from '@quorate/consensus/format/node-message';

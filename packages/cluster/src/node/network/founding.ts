@@ -4,7 +4,7 @@
  * A member that has heard all others pledges the record of all names and disks, durably and only once. The cluster is
  * founded when every disk of the record has pledged it. So two clusters never share a disk, and a disk that is not in the
  * record, such as a wiped one, can only join without a vote. Silence decides nothing.
- * See docs/design/network.md.
+ * See docs/internals/cluster.md.
  */
 
 import type { ClusterRoster } from '@quorate/consensus/format/roster';

@@ -1,4 +1,4 @@
-/** When a member counts as slow, who may take over from it, and how long it waits. See docs/design/slow-members.md. */
+/** When a member counts as slow, who may take over from it, and how long it waits. See docs/internals/cluster.md. */
 
 import { majoritySize } from '@quorate/consensus/protocols/quorum/majority';
 import type { NodeId } from '@quorate/core';

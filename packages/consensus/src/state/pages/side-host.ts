@@ -1,4 +1,4 @@
-/** The calls of one replica that run in side threads. See docs/design/sql.md. */
+/** The calls of one replica that run in side threads. See docs/internals/sql.md. */
 import type { Clock, NodeId } from '@quorate/core';
 
 /** The calls of all replicas of a node, oldest first. The first ones of each kind are running. */
