@@ -1,4 +1,4 @@
-/** The test that docs/guides/testing.md shows. */
+/** The timer of the cart, in virtual time. */
 import { DurableActors } from 'quorate/services';
 import { simulateCluster } from 'quorate/simulation';
 import { expect, test } from 'vitest';
