@@ -239,7 +239,8 @@ function misunderstood(line: string): string[] {
   return isScenario ? wrong : [...wrong, `${line}: no such scenario`];
 }
 
-const rules = read('docs/internals/papers.md')
+const [rulesSection = ''] = read('docs/internals/papers.md').match(/^## Protocol rules\n.*?^## /ms) ?? [];
+const rules = rulesSection
   .split('\n')
   .filter((line) => line.startsWith('| ') && !/^\| (rule|property) \|/.test(line));
 

@@ -288,7 +288,8 @@ describe('prose', () => {
   const documents = ['README.md', ...filesBelow('docs', '.md')].map(read);
 
   test('every citation key resolves in docs/internals/papers.md', () => {
-    const references = readFileSync(join(root, 'docs/internals/papers.md'), 'utf8');
+    const papers = readFileSync(join(root, 'docs/internals/papers.md'), 'utf8');
+    const [references = ''] = papers.match(/^## References\n.*?^## /ms) ?? [];
     const keys = new Set([...references.matchAll(/^\| `(\w+)` \|/gm)].map((match) => match[1] as string));
     // A block of code in a page can have an array with one class in it.
     const withoutBlocks = (text: string): string => text.replaceAll(/^```[\s\S]*?^```/gm, '');
