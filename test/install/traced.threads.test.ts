@@ -82,7 +82,7 @@ test('no module imports another only for side effects that the manifest denies',
 test('quorate/core runs a pool', async () => {
   const app = await tracedApp('./core');
   for (const name of ['pool.js', 'worker.js'])
-    cpSync(join(root, 'examples/dist/pool', name), join(app.folder, name));
+    cpSync(join(root, 'examples/dist/guides/thread-pools', name), join(app.folder, name));
   expect(await app.node('pool.js')).toEqual(['[ 1000000, 2000000, 3000000 ]']);
 });
 
