@@ -10,7 +10,7 @@ import { readFileSync } from 'node:fs';
 import type { DiskTraceLine } from '@quorate/cluster/node/disk-trace';
 import { decodeSegment, entryRanges, segmentSequence } from '@quorate/storage/internal';
 
-/** As in `storage/FORMAT.md`. */
+/** As in `docs/internals/formats.md`. */
 const segmentHeaderBytes = 128;
 
 export interface Acknowledgement {

@@ -2,7 +2,7 @@
  * The handshake of a connection: the dialler sends a hello, and the acceptor answers with its own or with a rejection.
  *
  * A hello is a map whose unknown keys are ignored, so that later versions can add to it. See
- * docs/internals/cluster.md for the format.
+ * docs/internals/formats.md for the format.
  */
 import { isName, nameLengthMax } from '../actor/address.ts';
 import type { NodeId } from '../brand.ts';

@@ -1,6 +1,6 @@
 /**
  * The keys in a backup. They are merged from all nodes in the app's thread, and only their values are saved: no message of
- * the old cluster reaches a restored one, so it needs no tombstones. `packages/storage/FORMAT.md` describes the bytes.
+ * the old cluster reaches a restored one, so it needs no tombstones. `docs/internals/formats.md` describes the bytes.
  */
 import type {
   ActorSource,

@@ -8,7 +8,7 @@ import { SqlError } from './sql-error.ts';
 
 const mebibyte = 2 ** 20;
 
-/** Whether SQL follows the rules that docs/internals/sql.md lists for level 4. */
+/** Whether SQL follows the rules that docs/internals/formats.md lists for level 4. */
 export function revisesSql(level = 1): boolean {
   return level >= 4;
 }

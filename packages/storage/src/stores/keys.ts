@@ -1,4 +1,4 @@
-/** The keys under a prefix. `values.ts` has what they hold, and `packages/storage/FORMAT.md` describes both. */
+/** The keys under a prefix. `values.ts` has what they hold, and `docs/internals/formats.md` describes both. */
 
 /** The keys of one group, and those that all groups share. */
 export interface Keys {

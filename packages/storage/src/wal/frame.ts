@@ -1,6 +1,6 @@
 /**
- * Frames: the records of the log as bytes, which show that they are complete and in their place. `FORMAT.md` has the
- * layouts.
+ * Frames: the records of the log as bytes, which show that they are complete and in their place.
+ * `docs/internals/formats.md` has the layouts.
  *
  * The checksum of a frame is masked by the disk id, the segment and the position. So it is wrong for a sector that the
  * disk wrote to the wrong place, and for one that is left over from another log.

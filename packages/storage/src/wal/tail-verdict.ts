@@ -21,7 +21,7 @@ export interface TailEvidence {
  */
 export type TailVerdict = 'end' | 'torn' | 'rot';
 
-/** Decides whether the tail of a log is its regular end, a torn write or corruption. `FORMAT.md` explains each case. */
+/** Decides whether the tail of a log is its regular end, a torn write or corruption. See `docs/internals/formats.md`. */
 export function judgeTail(evidence: TailEvidence): TailVerdict {
   if (evidence.isKnownSynced) return 'rot';
   if (evidence.isZeroToEnd) return 'end';

@@ -1,6 +1,6 @@
 /**
  * What a backup says of itself: `contents.jsonl`, with a line for each group, file and memory, and `backup.json`, which is
- * written last and has the checksum of those lines. `packages/storage/FORMAT.md` describes both.
+ * written last and has the checksum of those lines. `docs/internals/formats.md` describes both.
  */
 import { dirname } from 'node:path/posix';
 import {
