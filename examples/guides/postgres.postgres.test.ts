@@ -1,17 +1,33 @@
 /** The program of docs/deploy/postgres.md, as two instances on one database. */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../packages/bench/dist/platform/free-ports.js';
 import { RealPostgres } from '../../packages/storage/test/stores/postgres/real-postgres.ts';
+import { temporaryDirectory } from '../run-example.ts';
 
-const program = fileURLToPath(new URL('../dist/guides/postgres.js', import.meta.url));
+const program = fileURLToPath(new URL('../dist/guides/shop/main.js', import.meta.url));
 
-async function serve(url: string, port: number) {
+/** The build imports Quorate as an installed package, so it needs the directory of an app. */
+async function builtApp(): Promise<string> {
+  const [root, app] = [join(import.meta.dirname, '../..'), temporaryDirectory()];
+  cpSync(join(import.meta.dirname, 'shop/actors'), join(app, 'actors'), { recursive: true });
+  mkdirSync(join(app, 'node_modules'));
+  symlinkSync(root, join(app, 'node_modules/quorate'), 'junction');
+  const command = join(root, 'packages/cli/bin/quorate.js');
+  await promisify(execFile)(process.execPath, [command, 'build'], { cwd: app });
+  return app;
+}
+
+async function serve(app: string, url: string, port: number) {
   const child = spawn(process.execPath, [program, String(port)], {
-    env: { ...process.env, DATABASE_URL: url },
+    cwd: app,
+    env: { ...process.env, DATABASE_URL: url, NODE_ENV: 'production' },
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   const ended = Promise.all([once(child, 'exit'), text(child.stderr)]).then(([[code], errors]) => ({
@@ -27,9 +43,10 @@ async function serve(url: string, port: number) {
 test('two instances share a cart; one stops at SIGTERM, and the other exits at a break', async () => {
   await using server = await RealPostgres.start();
   const [onePort = 0, otherPort = 0] = await freePorts(2);
-  const one = await serve(server.url, onePort);
+  const app = await builtApp();
+  const one = await serve(app, server.url, onePort);
   expect(await one.add('tea')).toBe('items: 1\n');
-  const other = await serve(server.url, otherPort);
+  const other = await serve(app, server.url, otherPort);
   expect(await other.add('milk')).toBe('items: 2\n');
 
   one.child.kill('SIGTERM');
