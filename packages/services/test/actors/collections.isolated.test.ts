@@ -214,6 +214,7 @@ test.for<[string, (items: Collection<never, unknown>, actor: Shelf) => unknown]>
   ['a number, a well-formed string', (items) => items.delete(undefined as never)],
   ['a number, a well-formed string', (items) => items.range(null as never)],
   ['at most 1200 bytes', (items) => items.set('é'.repeat(601) as never, 1)],
+  ['a key of the collection "items" is too long', (items) => items.get(['é'.repeat(601)] as never)],
   [
     'the value of a collection cannot be stored: it is undefined',
     (items) => items.set(1 as never, undefined),

@@ -30,12 +30,17 @@ test('a list and a watch pass an unreadable key, and read the empty bytes of 0.3
     }
   }));
 
-test('a list passes an actor whose migration fails', () =>
+test('a list passes an actor whose migration fails, and reading it fails as a call does', () =>
   simulateCluster(options, async (cluster) => {
     const edited = defineDurableActor({ ...notes, migrations: [(_, id) => void expect(id).toBe('b')] });
     await using actors = await DurableActors.open(cluster, 'notes', edited, patient);
     for (const id of ['a', 'b']) await actors.at(id, patient).touch();
     const [a, b] = await take(actors.list('', patient), 2);
     expect(b).toEqual({ id: 'b', state: { text: '' } });
-    expect(() => a?.state).toThrow('failed for the actor "a"');
+    const failure = {
+      code: 'ERR_COMMAND_FAILED',
+      message: expect.stringContaining('migrations[0] failed for the actor "a"'),
+    };
+    expect(() => a?.state).toThrow(expect.objectContaining(failure));
+    await expect(actors.get('a', patient)).rejects.toMatchObject(failure);
   }));

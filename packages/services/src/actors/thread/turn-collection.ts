@@ -169,7 +169,7 @@ export class TurnCollection implements Collection {
 
   #keyOf(key: CollectionKey): Bytes {
     this.#host.requireUsable(this.#name);
-    return encodeKey(key);
+    return encodeKey(key, this.#name);
   }
 
   #write(row: Row, growth: number): void {
