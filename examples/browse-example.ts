@@ -2,14 +2,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
+import { prepareExample } from './run-example.ts';
 
 export async function serveExample(name: string, directory: string, port = '0', env = {}) {
-  const program = fileURLToPath(new URL(`./dist/${name}/main.js`, import.meta.url));
+  const { program, cwd } = prepareExample(`${name}/main`);
   const child = spawn(process.execPath, [program, directory, port], {
-    env: { ...process.env, NODES: '', ...env },
+    cwd,
+    env: { ...process.env, NODES: '', PORT: port, ...env },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const exited = once(child, 'exit');

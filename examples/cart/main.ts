@@ -1,4 +1,4 @@
-/** The durable actor of the README: `node examples/dist/cart/main.js ./data`, twice. */
+/** A durable actor without a build step: `node examples/dist/cart/main.js ./data`, twice. */
 import { Cluster } from 'quorate';
 import { DurableActors } from 'quorate/services';
 import cart from './cart.ts';

@@ -1,20 +1,19 @@
 // @module-tag slow
 /** The code of the guide on queries. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'quorate/browser';
 import { jumpHash } from 'quorate/services';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { installIn } from '../run-example.ts';
 import { Taken } from './actors/email.ts';
 import { wordsOf } from './actors/ticket.ts';
 import { showTickets } from './list.ts';
 
-// What `embed` builds imports Quorate as an installed package, so it needs the directory of an app.
 const [root, app] = [join(import.meta.dirname, '../..'), mkdtempSync(join(tmpdir(), 'quorate-desk-'))];
 cpSync(join(import.meta.dirname, 'actors'), join(app, 'actors'), { recursive: true });
-mkdirSync(join(app, 'node_modules'));
-symlinkSync(root, join(app, 'node_modules/quorate'), 'junction');
+installIn(app);
 process.chdir(app);
 const { quorate } = await import('./quorate.ts');
 const { api } = await import('./api.ts');

@@ -1,8 +1,8 @@
 /** Who may call what, and what each caller sees. */
 import { expose, withArgs } from 'quorate/http';
 import { z } from 'zod';
+import { Banned } from './actors/room.ts';
 import { quorate } from './quorate.ts';
-import { Banned } from './room.ts';
 import { userOf } from './users.ts';
 
 export const api = expose(quorate, {

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The code of the guide on browsers, and the README's live page. Needs curl and Python. */
+/** The code of the guide on browsers. Needs curl and Python. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
@@ -8,12 +8,11 @@ import { promisify } from 'node:util';
 import { Cluster } from 'quorate';
 import { connect, RequestError } from 'quorate/browser';
 import { expose, withArgs } from 'quorate/http';
-import { DurableActors, defineWorkflow, Workflows, workflowActorUrl } from 'quorate/services';
+import { defineWorkflow, Workflows, workflowActorUrl } from 'quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { blockIn } from '../../test/install/page-files.ts';
 import { serveExample } from '../browse-example.ts';
-import cartActor from '../cart/cart.ts';
 import { temporaryDirectory } from '../run-example.ts';
 import type { api } from './api.ts';
 import { userOf } from './users.ts';
@@ -117,34 +116,4 @@ test('only its reporter and the moderators see a report, and only a moderator de
   await expect(client.report.at(id).decide(true)).rejects.toMatchObject({ status: 403 });
   await clientOf('grace').report.at(id).decide(false);
   expect(await ended).toEqual({ line: 17, status: 'completed', isUpheld: false });
-});
-
-test("the README's page shows the cart of its user", async () => {
-  const stateMachines = { cart: new URL('../dist/cart/cart.js', import.meta.url) };
-  await using cluster = await Cluster.start({ nodes: 1, storage: 'memory', stateMachines });
-  await using carts = await DurableActors.open(cluster, 'cart', cartActor);
-  const app = { actors: { cart: carts } };
-  const userOf = (_: Request) => ({ id: 'ada' });
-
-  const api = expose(app, {
-    path: '/api',
-    identify: userOf,
-    actors: {
-      cart: {
-        allow: ({ caller, id }) => id === caller.id,
-        methods: { add: z.string() },
-        view: ({ state }) => state.items,
-      },
-    },
-  });
-
-  const url = await serve(api.listener);
-  const render = vi.fn();
-
-  const client = connect<typeof api>(url);
-  client.cart.watch('ada').subscribe(({ view }) => render(view));
-  await client.cart.at('ada').add('tea');
-
-  await expect.poll(() => render.mock.lastCall, patiently).toEqual([['tea']]);
-  await expect(client.cart.get('alan')).rejects.toMatchObject({ status: 403 });
 });

@@ -3,8 +3,8 @@
 import { DurableActors, defineTask, Jobs, serviceStateMachines } from 'quorate/services';
 import { simulateCluster } from 'quorate/simulation';
 import { expect, test } from 'vitest';
-import account from './account.ts';
-import book, { remindUrl } from './book.ts';
+import account from './actors/account.ts';
+import book, { remindUrl } from './actors/book.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;

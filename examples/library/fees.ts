@@ -1,14 +1,10 @@
 /** The first program of the guide to durable actors. The comments show what it prints. */
-import { Cluster } from 'quorate';
-import { DurableActors } from 'quorate/services';
-import account, { Overpaid } from './account.ts';
+import { embed } from 'quorate/embed';
+import account, { Overpaid } from './actors/account.ts';
 
-await using cluster = await Cluster.start({
-  nodes: 3,
-  stateMachines: { account: new URL('./account.js', import.meta.url) },
-  storage: { directory: process.argv[2] ?? './fees-data' },
-});
-await using accounts = await DurableActors.open(cluster, 'account', account);
+const quorate = embed({ actors: { account }, storage: { directory: './fees-data' } });
+const { actors } = await quorate.open();
+const accounts = actors.account;
 
 const ada = accounts.at('ada');
 console.log(await ada.charge(300)); // 300
@@ -23,3 +19,5 @@ console.log(await accounts.get('ada')); // { owed: 300 }
 const once = { idempotencyKey: 'payment-17' };
 console.log(await accounts.at('ada', once).pay(100)); // 200
 console.log(await accounts.at('ada', once).pay(100)); // 200
+
+await quorate.close();

@@ -1,20 +1,10 @@
 /** The second program of the guide to durable actors. The comments show what it prints. */
-import { Cluster } from 'quorate';
-import { DurableActors, Jobs } from 'quorate/services';
-import account from './account.ts';
-import book from './book.ts';
+import { embed } from 'quorate/embed';
+import account from './actors/account.ts';
+import book from './actors/book.ts';
 
-await using cluster = await Cluster.start({
-  nodes: 3,
-  stateMachines: {
-    account: new URL('./account.js', import.meta.url),
-    book: new URL('./book.js', import.meta.url),
-  },
-  storage: { directory: process.argv[2] ?? './library-data' },
-});
-await using jobs = await Jobs.open(cluster, { threads: false });
-await using accounts = await DurableActors.open(cluster, 'account', account);
-await using books = await DurableActors.open(cluster, 'book', book, { jobs });
+const quorate = embed({ actors: { account, book }, storage: { directory: './library-data' } });
+const { account: accounts, book: books } = (await quorate.open()).actors;
 
 await books.at('dune').lend('ada', 1_000);
 for await (const state of books.watch('dune')) {
@@ -40,3 +30,5 @@ for await (const [loan, { reader }] of books.entries('dune', 'loans', { reverse:
 
 const dune = await books.read('dune', { loans: { reverse: true, limit: 20 } });
 console.log(dune?.state.loan, dune?.collections.loans.entries.length); // 2 2
+
+await quorate.close();

@@ -1,13 +1,12 @@
 /** Spreads the accounts of a library over six groups, each on three of six nodes. */
 import type { GroupSource } from 'quorate';
 import { DurableActors, jumpHash } from 'quorate/services';
-import account from '../library/account.ts';
+import account from './actors/account.ts';
 
 const nodes = ['a', 'b', 'c', 'd', 'e', 'f'];
 const names = ['account.0', 'account.1', 'account.2', 'account.3', 'account.4', 'account.5'];
-const url = new URL('../library/account.js', import.meta.url);
 
-export const accountModules = Object.fromEntries(names.map((name) => [name, url]));
+export const accountPartitions = Object.fromEntries(names.map((name) => [name, account]));
 export const partitionOf = (reader: string): string => `account.${jumpHash(reader, names.length)}`;
 
 export async function openAccounts(cluster: GroupSource) {

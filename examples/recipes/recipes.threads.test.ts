@@ -11,19 +11,16 @@ import {
 } from 'quorate/services';
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from 'quorate/simulation';
 import { expect, test } from 'vitest';
-import account from '../library/account.ts';
 import order from '../saga/order.ts';
 import payment from '../saga/payment.ts';
 import stock from '../saga/stock.ts';
-import { openReports } from './cancel-job.ts';
-import club from './club.ts';
-import { accountModules, openAccounts, partitionOf } from './partitions.ts';
-import reminders, { notifyUrl } from './reminders.ts';
-import report from './report.ts';
-import notebook, { rewriteAll } from './reshape.ts';
-import history from './retention.ts';
-import { paymentRoute } from './retried-request.ts';
-import cart from './shared-helper.ts';
+import cart from './actors/cart.ts';
+import club from './actors/club.ts';
+import history from './actors/history.ts';
+import notebook from './actors/notebook.ts';
+import presence from './actors/presence.ts';
+import reminders, { notifyUrl } from './actors/reminders.ts';
+import { accountPartitions, openAccounts, partitionOf } from './partitions.ts';
 import { outcomeOf } from './workflow-result.ts';
 
 const hourMs = 3_600_000;
@@ -43,24 +40,6 @@ async function valuesOf<Value>(entries: AsyncIterable<[unknown, Value]>): Promis
   for await (const [, value] of entries) values.push(value);
   return values;
 }
-
-test('a retried request gets the same answer, even if that was a refusal', () =>
-  simulate({ account }, async (cluster) => {
-    const accounts = await DurableActors.open(cluster, 'account', account);
-    await accounts.at('ada').charge(300);
-    const pay = await paymentRoute(cluster);
-    const headers = { 'idempotency-key': 'one' };
-    expect(await pay('ada', 100, headers)).toEqual({ status: 200, owed: 200 });
-    await cluster.faults.kill(await cluster.leader('account'));
-    expect(await pay('ada', 100, headers)).toEqual({ status: 200, owed: 200 });
-    expect(await pay('ada', 50, headers)).toEqual({ status: 422 });
-    expect(await pay('ada', 900, { 'idempotency-key': 'two' })).toEqual({ status: 400, excess: 700 });
-    await accounts.at('ada').charge(800);
-    expect(await pay('ada', 900, { 'idempotency-key': 'two' })).toEqual({ status: 400, excess: 700 });
-    expect(await pay('ada', 50, { 'idempotency-key': '' })).toEqual({ status: 400 });
-    expect(await pay('ada', 50, {})).toEqual({ status: 400 });
-    expect(await accounts.get('ada')).toEqual({ owed: 1_000 });
-  }));
 
 test('a workflow outlasts a wait that times out, and a later wait gets its result', () =>
   simulate({ order, stock, payment }, async (cluster) => {
@@ -123,7 +102,10 @@ test('the notes of an earlier release can be read at once, and are all rewritten
     const notebooks = await DurableActors.open(cluster, 'notebook', notebook);
     const note = { text: 'tea', tags: [] };
     expect(await notebooks.at('ada', { timeoutMs: 60_000 }).read(450)).toEqual(note);
-    await rewriteAll(cluster);
+    const actors = { notebook: notebooks };
+    for await (const { id, state } of actors.notebook.list()) {
+      if (state.rewriteFrom !== null) await actors.notebook.at(id).startRewrite();
+    }
     await cluster.sleep(5_000);
     expect(await valuesOf(notebooks.entries('ada', 'notes'))).toEqual(Array(450).fill(note));
     expect(await notebooks.get('ada')).toEqual({ last: 450, rewriteFrom: null });
@@ -145,29 +127,25 @@ test('both methods of the cart postpone its removal', () =>
     expect(await carts.get('ada')).toBeUndefined();
   }));
 
-test('a cancellation aborts a running task, and keeps a waiting one from working', () =>
-  simulate({ report }, async (cluster) => {
-    const signals = new Map<string, AbortSignal>();
-    const { jobs, reports, cancel } = await openReports(cluster, async (id, signal) => {
-      signals.set(id, signal);
-      if (id === 'running') await new Promise((resolve) => signal.addEventListener('abort', resolve));
-    });
-    await jobs.configure('reports', { concurrency: 1 });
-    const ids = ['running', 'waiting', 'wanted'];
-    for (const id of ids) await reports.at(id).start();
-    await cluster.sleep(5_000);
-    await cancel('waiting');
-    await cancel('running');
-    await cluster.sleep(10_000);
-    expect([...signals.keys()]).toEqual(['running', 'wanted']);
-    expect(signals.get('running')?.aborted).toBe(true);
-    const states = await Promise.all(ids.map((id) => reports.get(id)));
-    expect(states.map((state) => state?.status)).toEqual(['cancelled', 'cancelled', 'done']);
+test('a user is online until the page has been silent for 90 seconds', () =>
+  simulate({ presence }, async (cluster) => {
+    const actors = { presence: await DurableActors.open(cluster, 'presence', presence) };
+    async function online(): Promise<string[]> {
+      const page = await actors.presence.query('byRoom', { prefix: ['lobby'], limit: 100 });
+      return page.actors.map(({ id }) => id);
+    }
+    for (const user of ['ada', 'alan']) await actors.presence.at(user).stay('lobby');
+    await actors.presence.at('grace').stay('staff');
+    await cluster.skip(60_000);
+    expect(await online()).toEqual(['ada', 'alan']);
+    await actors.presence.at('ada').stay('lobby');
+    await cluster.skip(40_000);
+    expect(await online()).toEqual(['ada']);
   }));
 
 test('calls and messages reach the same partition, and no node holds all partitions', () => {
-  const names = Object.keys(accountModules);
-  const stateMachines = { club, ...Object.fromEntries(names.map((name) => [name, account])) };
+  const names = Object.keys(accountPartitions);
+  const stateMachines = { club, ...accountPartitions };
   return simulateCluster({ seed: 1, faults: false, nodes: 6, stateMachines }, async (cluster) => {
     const accountsOf = await openAccounts(cluster);
     const readers = Array.from({ length: 48 }, (_, at) => `reader ${at}`);

@@ -2,8 +2,9 @@
  * An order as a saga: it reserves stock, takes the payment and ships. If a step fails, it undoes the earlier ones.
  * Each message and each reply takes effect exactly once, so no step has to detect duplicates.
  */
-import { defineDurableActor, type Reply } from 'quorate/services';
+import { defineDurableActor, type Reply, taskUrl } from 'quorate/services';
 import type payment from './payment.ts';
+import type ship from './ship.ts';
 import type stock from './stock.ts';
 
 export interface Purchase {
@@ -17,7 +18,7 @@ type Status = 'new' | 'pending' | 'shipped' | 'sold out' | 'declined' | 'undeliv
 
 export default defineDurableActor({
   state: { status: 'new' as Status, customer: '', item: '', count: 0, address: '', total: 0 },
-  tasks: { ship: new URL('./ship.ts', import.meta.url) },
+  tasks: { ship: taskUrl<typeof ship>('./ship.ts', import.meta.url) },
   methods: {
     place({ state, send }, { customer, item, count, address }: Purchase) {
       if (state.status !== 'new') return; // A caller that got no answer can repeat the call.

@@ -1,17 +1,10 @@
 /** Calls the actor of docs/start/tutorial.md. */
-import { Cluster } from 'quorate';
-import { DurableActors } from 'quorate/services';
-import guest from './guest.js';
+import { quorate } from './quorate.js';
 
-const cluster = await Cluster.start({
-  nodes: 3,
-  stateMachines: { guest: new URL('./guest.js', import.meta.url) },
-  storage: { directory: './guest-data' },
-});
-const guests = await DurableActors.open(cluster, 'guest', guest);
+const { actors } = await quorate.open();
 
-console.log(await guests.at('Ann').visit());
-console.log(await guests.at('Ann').visit());
-console.log(await guests.at('Bob').visit());
+console.log(await actors.guest.at('Ann').visit());
+console.log(await actors.guest.at('Ann').visit());
+console.log(await actors.guest.at('Bob').visit());
 
-await cluster.stop();
+await quorate.close();

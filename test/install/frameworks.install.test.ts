@@ -41,11 +41,11 @@ test('vitest runs the tests without configuration', async () => {
   const app = newApp('vitest');
   await install(app, 'vitest@4 tsx@4');
   app.write('counter.ts', counter);
-  for (const name of ['account.ts', 'book.ts'])
+  for (const name of ['actors/account.ts', 'actors/book.ts'])
     app.write(name, readFileSync(join(root, 'examples/library', name), 'utf8'));
   copyFromManual(app, 'book.test.ts', 'counter.test.ts');
   const { stdout } = await app.run('npx', '--no', '--', 'vitest', 'run', '--testTimeout=60000');
-  expect(stdout).toContain('4 passed');
+  expect(stdout).toContain('2 passed');
 });
 
 test('vitest tests a route that uses embed, and sees an edit that the build lacks', async () => {
@@ -53,7 +53,7 @@ test('vitest tests a route that uses embed, and sees an edit that the build lack
   await install(app, 'vitest@4 esbuild tsx@4');
   copyFromManual(app, 'actors/till.ts', 'payments.ts', 'payments.test.ts');
   const vitest = () => app.run('npx', '--no', '--', 'vitest', 'run', '--testTimeout=60000');
-  expect((await vitest()).stdout).toContain('1 passed');
+  expect((await vitest()).stdout).toContain('2 passed');
   await app.run('npx', '--no', '--', 'quorate', 'build');
   app.write('actors/till.ts', pageFiles().get('actors/till.ts')?.replace('+=', '-=') ?? '');
   await expect(vitest()).rejects.toThrow('-750');
@@ -74,21 +74,39 @@ describe('Jest', () => {
     (await app.run('node', '--experimental-vm-modules', program, ...args)).stderr;
 
   beforeAll(async () => {
-    await install(app, 'jest@30 ts-jest@29 typescript@5 @types/node@20 tsx@4');
-    copyFromManual(app, 'keys.test.mjs');
+    await install(app, 'jest@30 ts-jest@29 typescript@5 @types/node@20 esbuild');
   });
 
   test('an ES module needs only the flag', async () => {
+    app.write(
+      'keys.test.mjs',
+      `import { Cluster } from 'quorate';
+      import { Kv } from 'quorate/services';
+
+      test('a value can be read back', async () => {
+        const cluster = await Cluster.start({ nodes: 1, storage: 'memory' });
+        try {
+          const kv = await Kv.open(cluster, { timeoutMs: 30_000 });
+          await kv.put('color', 'green');
+          expect(await kv.get('color')).toMatchObject({ value: 'green' });
+        } finally {
+          await cluster.stop();
+        }
+      }, 60_000);`,
+    );
     expect(await jest('--config={}', 'keys')).toContain('Tests:       1 passed');
     await expect(app.run('node', program, '--config={}', 'keys')).rejects.toThrow('Must use import');
   });
 
   test('CommonJS runs with the setup file, and `-u` leaves the data directory alone', async () => {
-    app.write('counter.ts', counter);
     app.write('tsconfig.json', { compilerOptions: { module: 'commonjs', target: 'es2022', strict: true } });
     app.write('data/a/snapshots/0-1-3-1.qsnap', '');
-    copyFromManual(app, 'jest.setup.cjs', 'jest.config.cjs', 'counter.spec.ts');
-    expect(await jest('-u', 'counter')).toContain('Tests:       1 passed');
+    copyFromManual(app, 'jest.setup.cjs', 'jest.config.cjs', 'actors/till.ts', 'payments.ts');
+    app.write(
+      'payments.test.ts',
+      pageFiles().get('payments.test.ts')?.replace('vitest', '@jest/globals') ?? '',
+    );
+    expect(await jest('-u', 'payments')).toContain('Tests:       2 passed');
     expect(existsSync(join(app.folder, 'data/a/snapshots/0-1-3-1.qsnap'))).toBe(true);
   });
 });

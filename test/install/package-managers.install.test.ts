@@ -17,7 +17,7 @@ import {
   compile,
   esbuild,
   failsNamingTheSetting,
-  runsBothExamplesOfReadme,
+  runsProgramsOfReadme,
   runsInvoiceOfGuide,
   runsMain,
   tsc,
@@ -182,7 +182,7 @@ describe.each([
   });
 
   test.runIf(manager === 'npm')('the programs of the README run', async () => {
-    await runsBothExamplesOfReadme(new App(join(folder, name, 'readme')));
+    await runsProgramsOfReadme(new App(join(folder, name, 'readme')));
   });
 
   // The files are the same whichever package manager installed them, so only npm's are run on every Node.

@@ -1,9 +1,13 @@
 /** What an app does with the installed package. Each function fails the test that calls it if that does not work. */
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { expect } from 'vitest';
 import { root } from '../../build/workspace.js';
+import { freePorts } from '../../packages/bench/dist/platform/free-ports.js';
 import type { App } from './app.ts';
+import { blockIn } from './page-files.ts';
 
 const ofCheckout = (path: string): string => join(root, 'node_modules', path);
 export const tsc = ofCheckout('typescript/bin/tsc');
@@ -20,10 +24,6 @@ function programsIn(page: string): (string | undefined)[] {
   );
 }
 
-const ofReadme = programsIn('README.md');
-const [cart = '', cartMain = ''] = ofReadme;
-const swap = ofReadme.find((code) => code?.includes('./counter.ts')) ?? '';
-const counter = readFileSync(join(root, 'examples/counter/counter.ts'), 'utf8');
 export const [invoice = ''] = programsIn('docs/guides/locks.md');
 
 export async function runsInvoiceOfGuide(app: App): Promise<void> {
@@ -33,25 +33,47 @@ export async function runsInvoiceOfGuide(app: App): Promise<void> {
   expect(await app.node('first.mjs', data)).toEqual(['invoice 2']);
 }
 
-/** @returns its command */
-function linkTsx(app: App): string {
-  mkdirSync(join(app.folder, 'node_modules'));
-  symlinkSync(ofCheckout('tsx'), join(app.folder, 'node_modules/tsx'));
-  return ofCheckout('.bin/tsx');
-}
+/** The programs of the README, in the order in which it shows them. */
+const readmeFiles = ['counter.ts', 'add.ts', 'swap.ts', 'actors/note.ts', 'server.ts', 'page.ts'];
 
-/** In one folder and without arguments, as a reader runs them. */
-export async function runsBothExamplesOfReadme(app: App): Promise<void> {
+/** In one folder and without arguments, as a reader runs them. Only the server's port is replaced. */
+export async function runsProgramsOfReadme(app: App): Promise<void> {
+  const [port] = await freePorts(1);
+  const programs = programsIn('README.md');
+  expect(programs).toHaveLength(readmeFiles.length);
+  for (const [at, name] of readmeFiles.entries())
+    app.write(name, programs[at]?.replaceAll('8080', `${port}`) ?? '');
   app.write('package.json', { type: 'module' });
-  app.write('cart.ts', cart);
-  app.write('main.ts', cartMain);
-  app.write('counter.ts', counter);
-  app.write('swap.ts', swap);
-  const loader = Reflect.get(process.features, 'typescript') ? [] : [linkTsx(app)];
-  expect(await app.node(...loader, 'main.ts')).toEqual(['items: 1']);
-  app.write('cart.ts', cart.replace('push(item)', 'push(item, item)'));
-  expect(await app.node(...loader, 'main.ts')).toEqual(['items: 3']);
+  mkdirSync(join(app.folder, 'node_modules/@types'), { recursive: true });
+  for (const name of ['tsx', 'esbuild', 'zod', '@types/node'])
+    symlinkSync(ofCheckout(name), join(app.folder, 'node_modules', name));
+  const loader = Reflect.get(process.features, 'typescript') ? [] : ['--import=tsx'];
+  expect(await app.node(...loader, 'add.ts')).toEqual(['1']);
+  expect(await app.node(...loader, 'add.ts')).toEqual(['2']);
   expect(await app.node(...loader, 'swap.ts')).toEqual(['1', '2', 'multi-paxos 2']);
+
+  app.write('tsconfig.json', blockIn('docs/start/install.md', 'json'));
+  await app.run('node', tsc, '--noEmit', '--skipLibCheck');
+  await app.node(join(app.folder, '../node_modules/quorate/packages/cli/bin/quorate.js'), 'build');
+  await app.run(esbuild, 'page.ts', '--bundle', '--outfile=page.js');
+  const server = app.start('node', ...loader, 'server.ts');
+  const closed = once(server, 'close');
+  try {
+    const { value: url } = await createInterface(server.stdout)[Symbol.asyncIterator]().next();
+    expect(await (await fetch(url)).text()).toContain(readFileSync(join(app.folder, 'page.js'), 'utf8'));
+    for (const id of ['1', '2']) {
+      const request = {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: `"Note ${id}"`,
+      };
+      expect((await fetch(`${url}/api/note/${id}/post`, request)).status).toBe(200);
+    }
+    expect(await (await fetch(`${url}/api/latest/{}`)).json()).toEqual(['Note 2', 'Note 1']);
+  } finally {
+    server.kill('SIGKILL');
+    await closed;
+  }
 }
 
 /** Runs a build of `app/main.ts`; `times` on the same data. */

@@ -4,9 +4,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { commentedOutput, temporaryDirectory } from '../../../../examples/run-example.ts';
+import { commentedOutput, prepareExample, temporaryDirectory } from '../../../../examples/run-example.ts';
 import { onRows, RealPostgres } from './site.ts';
 
 let server: RealPostgres;
@@ -20,10 +19,11 @@ afterAll(() => server?.stop());
 function launch(name: string) {
   const preload = new URL('./modules/on-rows.mjs', import.meta.url);
   preload.searchParams.set('postgres', JSON.stringify(onRows(pooler, { prefix: `/${name}` })));
-  const program = fileURLToPath(new URL(`../../../../examples/dist/${name}.js`, import.meta.url));
+  const { program, cwd } = prepareExample(name);
   // The saga causes a warning on purpose.
   const flags = ['--disable-warning=QuorateWarning', '--import', preload.href];
   const child = spawn(process.execPath, [...flags, program, temporaryDirectory(), '0'], {
+    cwd,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const exitCode = once(child, 'exit').then(([code]) => code);

@@ -16,7 +16,7 @@ import { all } from './contract.ts';
 
 const patient = { timeoutMs: 60_000 };
 
-test("the README's order is charged once, and refunded only if it is cancelled", async () => {
+test("the guide's order is charged once, and refunded only if it is cancelled", async () => {
   const charged = new Map<string, number>();
   const bank = {
     charge: async (cents: number, { key }: { key: string }) => void charged.set(key, cents),

@@ -7,12 +7,12 @@ import { expose } from '@quorate/web/http';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type cartDefinition from '../../../../examples/cart/cart.ts';
-import type * as accountModule from '../../../../examples/library/account.ts';
+import type * as accountModule from '../../../../examples/library/actors/account.ts';
 import { listen, patient } from './app.ts';
 
 const urlOf = (name: string) => new URL(`../../../../examples/dist/${name}.js`, import.meta.url);
 
-test("the README's cart and checkout, and the guide's account, are served unchanged", async () => {
+test("the examples' cart, account and checkout are served unchanged", async () => {
   const charged = new Map<string, number>();
   const bank = {
     charge: async (cents: number, { key }: { key: string }) => void charged.set(key, cents),
@@ -22,19 +22,19 @@ test("the README's cart and checkout, and the guide's account, are served unchan
   const checkout = defineWorkflow({
     steps: {
       charge: {
-        run: ({ key }, cents: number) => bank.charge(cents, { key }),
-        undo: ({ key }) => bank.void(key, { key: `${key}-undo` }),
+        run: (_, payment: string, cents: number) => bank.charge(cents, { key: payment }),
+        undo: (_, payment: string) => bank.void(payment, { key: `${payment}-undo` }),
       },
     },
-    async run({ steps, scope, waitFor }, order: { cents: number }) {
-      await steps.charge(order.cents);
+    async run({ id, steps, scope, waitFor }, order: { cents: number }) {
+      await steps.charge(`${id}/payment`, order.cents);
       return scope(() => waitFor<string>('shipped'), { timeoutMs: 7 * 86_400_000 });
     },
   });
 
   const stateMachines = {
     cart: urlOf('cart/cart'),
-    account: urlOf('library/account'),
+    account: urlOf('library/actors/account'),
     checkout: workflowActorUrl,
   };
   const cart: typeof cartDefinition = (await import(stateMachines.cart.href)).default;

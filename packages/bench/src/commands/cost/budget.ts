@@ -12,7 +12,7 @@ export interface CostRow extends Counts {
 
 export interface Budget {
   readonly runtime: string;
-  /** The code that the README's cart loads until its first write, summed over all threads. */
+  /** The code that the cart example loads until its first write, summed over all threads. */
   readonly codeBytes?: number | undefined;
   readonly rows: readonly CostRow[];
 }

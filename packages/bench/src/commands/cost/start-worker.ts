@@ -1,4 +1,4 @@
-/** The process that counts the code which the README's cart loads until its first write. Its parent kills it afterwards. */
+/** The process that counts the code which the cart example loads until its first write. Its parent kills it afterwards. */
 import { type Debugger, Session } from 'node:inspector';
 import { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';

@@ -1,12 +1,11 @@
 /** A notebook whose notes were strings, and are objects now. */
-import type { GroupSource } from 'quorate';
-import { collection, DurableActors, defineDurableActor } from 'quorate/services';
+import { collection, defineDurableActor } from 'quorate/services';
 
 type Note = { text: string; tags: string[] };
 const asNote = (stored: string | Note): Note =>
   typeof stored === 'string' ? { text: stored, tags: [] } : stored;
 
-const notebook = defineDurableActor({
+export default defineDurableActor({
   state: { last: 0, rewriteFrom: null as number | null },
   migrations: [(state) => ({ ...state, rewriteFrom: 0 })],
   collections: { notes: collection<number, string | Note>() },
@@ -36,12 +35,3 @@ const notebook = defineDurableActor({
     },
   },
 });
-export default notebook;
-
-export async function rewriteAll(cluster: GroupSource): Promise<void> {
-  const notebooks = await DurableActors.open(cluster, 'notebook', notebook);
-  for await (const { id, state } of notebooks.list()) {
-    if (state.rewriteFrom !== null) await notebooks.at(id).startRewrite();
-  }
-  await notebooks.close();
-}

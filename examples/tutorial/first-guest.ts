@@ -1,4 +1,4 @@
-/** The actor of docs/start/tutorial.md. */
+/** The actor of docs/start/tutorial.md, before it gets its timer. */
 import { defineDurableActor } from 'quorate/services';
 
 export default defineDurableActor({

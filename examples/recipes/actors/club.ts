@@ -1,7 +1,7 @@
 /** An actor that sends messages to partitioned accounts. */
 import { defineDurableActor } from 'quorate/services';
-import type account from '../library/account.ts';
-import { partitionOf } from './partitions.ts';
+import { partitionOf } from '../partitions.ts';
+import type account from './account.ts';
 
 export default defineDurableActor({
   state: {},

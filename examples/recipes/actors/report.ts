@@ -1,11 +1,9 @@
 /** A report that a job renders, and that can be cancelled at any time. */
-import { defineDurableActor, type Reply } from 'quorate/services';
-
-export const renderUrl = new URL('./render.js', import.meta.url);
+import { defineDurableActor, type Reply, taskUrl } from 'quorate/services';
 
 export default defineDurableActor({
   state: { status: 'new', jobId: '' },
-  tasks: { render: renderUrl },
+  tasks: { render: taskUrl('./render.ts', import.meta.url) },
   methods: {
     start({ id, state, enqueue }) {
       if (state.status !== 'new') return;

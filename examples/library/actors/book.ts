@@ -1,10 +1,11 @@
 /** One copy of a book. While it is overdue, its reader gets a mail and a fee every day. */
 import { defineRejection } from 'quorate';
-import { collection, defineDurableActor, type Reply } from 'quorate/services';
+import { collection, defineDurableActor, type Reply, taskUrl } from 'quorate/services';
 import type account from './account.ts';
+import type remind from './remind.ts';
 
 export const AlreadyLent = defineRejection('ALREADY_LENT');
-export const remindUrl = new URL('./remind.js', import.meta.url);
+export const remindUrl = taskUrl<typeof remind>('./remind.ts', import.meta.url);
 const mail = { attemptTimeoutMs: 60_000 };
 
 export default defineDurableActor({

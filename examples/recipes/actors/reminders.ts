@@ -1,9 +1,9 @@
 /** Any number of reminders for one user, on one timer. */
-import { collection, defineDurableActor, type HandlerContext } from 'quorate/services';
+import { collection, defineDurableActor, type HandlerContext, taskUrl } from 'quorate/services';
 
 type Key = [atMs: number, serial: number];
 const collections = { due: collection<Key, string>() };
-export const notifyUrl = new URL('./notify.js', import.meta.url);
+export const notifyUrl = taskUrl('./notify.ts', import.meta.url);
 
 function wakeForFirst(user: HandlerContext<{ collections: typeof collections; timers: 'remind' }>): void {
   const [first] = user.collections.due.range();

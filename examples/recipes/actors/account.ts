@@ -1,0 +1,2 @@
+/** The account of the guide to durable actors. */
+export { default, Overpaid } from '../../library/actors/account.ts';
