@@ -8,6 +8,7 @@ import type { OwnLeases } from '../lease/own-leases.ts';
 import type { BlockClient } from './block-client.ts';
 import type { StoredFile } from './file-info.ts';
 import type { FileTree } from './file-tree.ts';
+import { countOfWholeBlocks } from './last-blocks.ts';
 import { type Block, blocksOf, isSmallFile, manifestOf } from './manifest.ts';
 import { blocksUnderWayMax } from './upload.ts';
 
@@ -67,7 +68,7 @@ export class Download implements AsyncDisposable {
       this.#pieces = piecesOf(blocksOf(file.manifest), range);
       this.#fetched = 0;
       this.#underWay = [];
-      const isShort = isFirst && this.#pieces.length <= blocksUnderWayMax;
+      const isShort = isFirst && countOfWholeBlocks(this.#pieces) <= blocksUnderWayMax;
       if (await (isShort ? this.#fetchAll(file) : this.pin(file)))
         return this.#pieces.reduce((sum, { from, to }) => sum + to - from, 0);
     }
@@ -132,7 +133,7 @@ export class Download implements AsyncDisposable {
 
   /** @returns false if the file has changed, and its blocks were collected */
   async #fetchAll({ revision }: StoredFile): Promise<boolean> {
-    this.#fetchAhead();
+    this.#fetchAhead(this.#pieces.length);
     try {
       await Promise.all(this.#underWay);
       return true;
@@ -143,8 +144,8 @@ export class Download implements AsyncDisposable {
     }
   }
 
-  #fetchAhead(): void {
-    const room = blocksUnderWayMax - this.#underWay.length;
+  #fetchAhead(underWayMax = blocksUnderWayMax): void {
+    const room = Math.max(0, underWayMax - this.#underWay.length);
     for (const piece of this.#pieces.slice(this.#fetched, this.#fetched + room)) {
       const bytes = this.#fetch(piece);
       // The reader gets the error when it comes to this block.

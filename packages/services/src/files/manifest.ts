@@ -72,7 +72,11 @@ export function manifestOf(blocks: readonly Block[], replicas: number, mtimeMs: 
     rows.write(name, at * rowBytes, 'hex');
     rows.writeUInt32BE(size, at * rowBytes + nameBytes);
   }
-  return { size: blocks.reduce((sum, { size }) => sum + size, 0), mtimeMs, replicas, blocks: rows };
+  return { size: sizeOfBlocks(blocks), mtimeMs, replicas, blocks: rows };
+}
+
+export function sizeOfBlocks(blocks: readonly Block[]): number {
+  return blocks.reduce((sum, { size }) => sum + size, 0);
 }
 
 export function isSmallFile({ replicas }: Manifest): boolean {
