@@ -234,6 +234,24 @@ test('a change of rights ends the watches that have lost theirs, and no others',
     expect((await states.next()).value).toEqual({ count: 1 });
   }));
 
+test('two clients in one process that watch the same keys each keep to their own rights', () =>
+  new Site().play(async (site) => {
+    const reads = { read: ['@services'] };
+    const own = await Kv.open(await site.start({ audit: reads, report: reads }));
+    const process = site.world.machine('tools').spawn({ modules, services: builtInServices });
+    const watchAs = async (name: string) => {
+      const client = await process.connect({ nodes, secret: namedSecretOf(secret, keyOf(name)), ...patient });
+      const kv = await Kv.open(client);
+      return [kv.watch(''), kv.watch('')];
+    };
+    const [audits, reports] = [await watchAs('audit'), await watchAs('report')];
+    await site.world.sleep(500);
+    await site.change(textOf({ audit: reads, report: {} }));
+    await own.put('hidden', 1);
+    for (const watch of reports) await expect(watch.next()).rejects.toMatchObject(denied('may not read'));
+    for (const watch of audits) expect((await watch.next()).value).toMatchObject({ key: 'hidden' });
+  }));
+
 test('readers use the services without a denial, and the log of real denials is limited', () =>
   new Site().play(async (site) => {
     const member = await site.start({ report: { read: ['*'] }, monitor: {} });

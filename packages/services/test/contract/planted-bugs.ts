@@ -141,7 +141,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     bug: 'the session does not learn how far the watch is',
     plant: (cluster) => [
       method(
-        'services/src/client/service-group.ts#ServiceGroup#waitFor',
+        'services/src/client/service-group.ts#ServiceGroup#waitTogether',
         () =>
           async (_, query, { signal }) => {
             const apart = await openServicesGroup(cluster().addClient());

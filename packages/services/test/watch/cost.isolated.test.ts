@@ -82,15 +82,13 @@ describe('read-ahead', () => {
   const shards = 24;
   const value = new Uint8Array(700_000);
   let received = 0;
-  const countsValues = method(
-    'services/src/client/service-group.ts#ServiceGroup#waitFor',
-    (waitFor) =>
-      async (self, ...given) => {
-        const answer = await waitFor.call(self, ...given);
-        const fields: unknown[] = answer?.rows?.flat() ?? answer ?? [];
-        received += fields.filter((field) => field instanceof Uint8Array).length;
-        return answer;
-      },
+  const countsValues = ['waitFor', 'waitTogether'].map((name) =>
+    method(`services/src/client/service-group.ts#ServiceGroup#${name}`, (wait) => async (self, ...given) => {
+      const answer = await wait.call(self, ...given);
+      const fields: unknown[] = answer?.rows?.flat() ?? answer ?? [];
+      received += fields.filter((field) => field instanceof Uint8Array).length;
+      return answer;
+    }),
   );
   const slowConsumer: Check = async (cluster) => {
     const kv = await Kv.open(cluster, { shards, replicas: 1, ...patient });
@@ -110,7 +108,7 @@ describe('read-ahead', () => {
 
   test.each(oneInCi(algorithms))(
     '%s: it does not grow with the shards, and every value arrives',
-    (algorithm) => run(slowConsumer, { algorithm, nodes: 1 }, [countsValues]),
+    (algorithm) => run(slowConsumer, { algorithm, nodes: 1 }, countsValues),
   );
 
   test('red when each shard sends a full page', () => {
@@ -118,7 +116,7 @@ describe('read-ahead', () => {
       `${history}#changesOf`,
       (changesOf) => (self, selector, position) => changesOf.call(self, selector, position, null),
     );
-    return expect(run(slowConsumer, { nodes: 1 }, [countsValues, fullPages])).rejects.toThrow(
+    return expect(run(slowConsumer, { nodes: 1 }, [...countsValues, fullPages])).rejects.toThrow(
       'too far ahead',
     );
   });
