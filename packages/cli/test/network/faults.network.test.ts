@@ -1,6 +1,6 @@
 /**
  * Members in network namespaces are cut off, killed, paused, replaced and upgraded at random while every service is in use.
- * CONTRIBUTING.md lists the environment variables. The seed fixes the faults, but not the timing of the processes.
+ * docs/internals/testing.md lists the environment variables. The seed fixes the faults, but not the timing of the processes.
  */
 import { randomInt } from 'node:crypto';
 import { test } from 'vitest';
