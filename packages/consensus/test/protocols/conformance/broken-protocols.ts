@@ -266,6 +266,16 @@ export const brokenProtocols: Readonly<Record<string, AnyProtocol>> = Object.fro
         return isOld ? { ...input, message: { ...message, term } } : input;
       },
     },
+    'a reply that was sent before a read does not confirm it': {
+      // A read joins the round that is in flight.
+      input(input, { state }) {
+        const { role, commitIndex, nowMs } = state as RaftState;
+        if (input.type !== 'read' || role.name !== 'leader' || role.reads.isEmpty) return input;
+        role.reads.ask(input.read);
+        role.reads.coverBy({ number: role.round, sentAtMs: nowMs }, commitIndex);
+        return undefined;
+      },
+    },
     'a sealed leader answers nothing from a lease': { input: deafTo('seal') },
     'no read is left without an answer': { effects: without('read-refused') },
     'entries that a snapshot holds are dropped, and the rest survives a restart': {
