@@ -2,9 +2,9 @@
 import { writeBundles } from './bundles.js';
 import { writeFormerPaths } from './former-paths.js';
 import { writeScripts } from './scripts.js';
-import { copySqliteBinary } from './sqlite-binary.js';
+import { writeSqliteBinary } from './sqlite-binary.js';
 
 await writeBundles();
 writeScripts();
-copySqliteBinary();
+await writeSqliteBinary();
 writeFormerPaths();

@@ -40,11 +40,13 @@ export const { Memory } = WebAssembly;
 
 let compiled: object | undefined;
 
-/** The build copies the file next to this module. Only the sources take it from the package. */
+/** The build puts the metered module next to this one. Only the sources take it from the package, and meter it. */
 function readBinary(): Uint8Array {
-  const copy = new URL('./sqlite3.wasm', import.meta.url);
+  const copy = new URL('./sqlite3-metered.wasm', import.meta.url);
   if (existsSync(copy)) return readFileSync(copy);
-  return readFileSync(createRequire(import.meta.url).resolve('@sqlite.org/sqlite-wasm/sqlite3.wasm'));
+  return metered(
+    readFileSync(createRequire(import.meta.url).resolve('@sqlite.org/sqlite-wasm/sqlite3.wasm')),
+  );
 }
 
 /** A node reads it together with this module, because no descriptor may be free when it creates a database. */
@@ -56,9 +58,9 @@ try {
   if (shortageIn(error) !== undefined) throw error;
 }
 
-/** @param ofNode spares a side thread from metering and compiling it again */
+/** @param ofNode spares a side thread from compiling it again */
 export function compiledModule(ofNode?: object): object {
-  compiled ??= ofNode ?? new WebAssembly.Module(metered(binary ?? readBinary()));
+  compiled ??= ofNode ?? new WebAssembly.Module(binary ?? readBinary());
   binary = undefined;
   return compiled;
 }
