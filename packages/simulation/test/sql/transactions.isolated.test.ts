@@ -8,9 +8,11 @@ import * as kysely from 'kysely';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Pages } from '../../../consensus/src/state/pages/pages.ts';
 import { Draft } from '../../../sql/src/transactions/draft.ts';
+import { WriteTicket } from '../../../sql/src/transactions/write-ticket.ts';
 import { WriterQueue } from '../../../sql/src/transactions/writer-queue.ts';
 import { withRows } from '../../../sql/test/replica.ts';
 import type { Process } from '../../src/world/process.ts';
+import { simulatedPostgresUrl } from '../../src/world/simulated-postgres.ts';
 import { World } from '../../src/world/world.ts';
 import { names, patient } from './site.ts';
 
@@ -23,8 +25,10 @@ const storages = {
   'a shared directory': { directory: '/data', shared: true },
   machines: { directory: '/data' },
   etcd: { etcd: { endpoints: ['http://etcd:2379'], prefix: '/app' } },
+  PostgreSQL: { postgres: { url: simulatedPostgresUrl, prefix: '/app' } },
 } satisfies Record<string, ClusterOptions['storage']>;
 type Way = keyof typeof storages;
+const isStore = (way: Way): boolean => way === 'etcd' || way === 'PostgreSQL';
 type App = { readonly process: Process; readonly cluster: Cluster; readonly db: Database };
 
 /** The callers run apart from the members, where the way allows it. */
@@ -59,15 +63,15 @@ class Shop {
     if (this.#way === 'one process') return this.#members.get('a') as App;
     if (this.#way === 'machines') return this.#open('client', (process) => process.connect(network));
     return this.#open('a', (process) =>
-      this.#way === 'etcd'
-        ? process.start({ storage: storages.etcd })
+      isStore(this.#way)
+        ? process.start({ storage: storages[this.#way] })
         : process.connect({ directory: '/data' }),
     );
   }
 
   /** Ends the replica that has the draft of this caller, and starts it again. */
   async killLeader({ cluster, process }: App): Promise<void> {
-    if (this.#way === 'etcd') return process.nodes.get('local')?.crash();
+    if (isStore(this.#way)) return process.nodes.get('local')?.crash();
     await this.world.sleep(200);
     const { leader = 'a' } = (await groupOf(this.#members.get('a') as App)).status();
     if (this.#way === 'one process')
@@ -77,8 +81,34 @@ class Shop {
     await this.start(name);
   }
 
-  async electInEtcd(): Promise<void> {
-    this.world.etcd.isLeaderless = true;
+  /** A process whose own replica answers its statements. Among machines, that is the leader, on `a`. */
+  async besideDraft(): Promise<App> {
+    const app = this.#members.get('a') as App;
+    if (this.#way === 'machines') await (await groupOf(app)).transferLeadership('a', patient);
+    return app;
+  }
+
+  /** Parts the process of `besideDraft` from the other machines, or from its store. */
+  cutOff({ process }: App, durationMs: number): void {
+    const { routes, postgres, time } = this.world;
+    if (this.#way === 'machines') {
+      for (const other of ['b', 'c', 'client']) {
+        routes.cut('a', other, durationMs);
+        routes.cut(other, 'a', durationMs);
+      }
+      return;
+    }
+    if (process.store) process.store.isCutOff = true;
+    postgres.refused.add(process.name);
+    time.after(durationMs, () => {
+      if (process.store) process.store.isCutOff = false;
+      postgres.refused.clear();
+    });
+  }
+
+  async failOverStore(): Promise<void> {
+    if (this.#way === 'PostgreSQL') this.world.postgres.failOver();
+    else this.world.etcd.isLeaderless = true;
     await this.world.sleep(3_000);
     this.world.etcd.isLeaderless = false;
   }
@@ -151,7 +181,7 @@ describe.each(Object.keys(storages) as Way[])('on %s', (way) => {
         }),
       );
       for (const one of apps)
-        await (way === 'etcd' ? shop.electInEtcd() : shop.killLeader(one)).then(() =>
+        await (isStore(way) ? shop.failOverStore() : shop.killLeader(one)).then(() =>
           shop.world.sleep(1_500),
         );
       isOver = true;
@@ -212,6 +242,77 @@ describe.each(Object.keys(storages) as Way[])('on %s', (way) => {
     }),
   );
 });
+
+describe.each(['machines', 'etcd', 'PostgreSQL'] as const)(
+  'on %s, a transaction that is cut off with its replica',
+  (way) => {
+    test.each([
+      ['only reads', 'select 1'],
+      ['writes', "insert into t (v) values ('held')"],
+    ])('and %s gets no answer once another can have written', (_, first) =>
+      new Shop(way).play(async (other, shop) => {
+        const holder = await shop.besideDraft();
+        let [isOutdated, answers, staleAnswers] = [false, 0, 0];
+        const transaction = holder.db.transaction(async (tx) => {
+          await tx.run(first);
+          shop.cutOff(holder, 12_000);
+          void other.db.run(insert, ['other'], patient).then(() => {
+            isOutdated = true;
+          });
+          for (; ; await shop.world.sleep(100)) {
+            await valuesIn(tx);
+            answers += 1;
+            if (isOutdated) staleAnswers += 1;
+          }
+        });
+        await expect(transaction).rejects.toThrow('has lost its turn');
+        expect(answers, 'answers that nobody has confirmed').toBeGreaterThan(5);
+        expect(staleAnswers).toBe(0);
+        expect(await valuesIn(holder.db)).toEqual(['other']);
+      }),
+    );
+
+    test(
+      'and whose clock has failed sees the state of its turn, and commits nothing',
+      play(way, async (other, shop) => {
+        const isFresh = vi.spyOn(WriteTicket.prototype, 'isFresh', 'get').mockReturnValue(true);
+        onTestFinished(() => isFresh.mockRestore());
+        const holder = await shop.besideDraft();
+        await other.db.run(insert, ['before']);
+        let seen: unknown;
+        const transaction = holder.db.transaction(async (tx) => {
+          shop.cutOff(holder, 12_000);
+          await other.db.run(insert, ['other'], patient);
+          await tx.run(insert, ['held']);
+          seen = await valuesIn(tx);
+        });
+        await expect(transaction).rejects.toThrow('has lost its turn');
+        expect(seen).toEqual(['before', 'held']);
+        expect(await valuesIn(holder.db)).toEqual(['before', 'other']);
+      }),
+    );
+  },
+);
+
+test(
+  'beside the leader, only the beginning and the commit of a transaction take a round trip',
+  play('machines', async (_, shop) => {
+    const { db } = await shop.besideDraft();
+    const { time, routes } = shop.world;
+    await db.transaction(valuesIn);
+    for (const name of names) routes.delay(name, 40);
+    const beganMs = time.nowMs;
+    await db.transaction(async (tx) => {
+      for (let value = 0; value < 10; value++) {
+        await tx.run(insert, [value]);
+        // The ticket has to be renewed meanwhile.
+        await shop.world.sleep(300);
+      }
+    });
+    expect(time.nowMs - beganMs - 10 * 300).toBeLessThan(3 * 80);
+    expect(await valuesIn(db)).toHaveLength(10);
+  }),
+);
 
 test(
   'a new database has transactions while a member is down',

@@ -1,5 +1,6 @@
 /** The caller's half of a transaction that has its turn. Its statements run in the order of the calls. */
 
+import type { QueryOptions } from '@quorate/consensus/client/queries';
 import { callBytesMax, callTimeoutMsDefault, callTimeoutMsMax } from '@quorate/consensus/client/waiting-call';
 import type { Fetch } from '@quorate/consensus/state/pages/side-host';
 import type { CodedError } from '@quorate/core';
@@ -35,6 +36,13 @@ const framingBytes = { commit: 4_096, value: 12 };
 const askAgainMs = 1_000;
 /** The commit repeats the writes, on replicas that may be slower or share their cores. */
 const commitSlowdown = 4;
+/**
+ * A statement needs no round of confirmation while its ticket is fresh. A replica answers it only from a state that has
+ * the turn, during which nothing is written, so even a deposed leader answers as the new one would. If a clock fails and
+ * the turn is lost after all, the transaction reads the state at which its turn began, and cannot commit.
+ * `wait` sends it to the leader, which has the draft.
+ */
+const unconfirmed: QueryOptions = { consistency: 'session', wait: true };
 const ended = { code: 'SQLITE_MISUSE', message: 'the transaction has ended: await each of its statements' };
 
 export class OpenTransaction {
@@ -156,15 +164,19 @@ export class OpenTransaction {
   };
 
   async #ask(statement: SqlStatement): Promise<StepResult> {
-    const { group } = this.#parts;
+    const { group, turn } = this.#parts;
     const { signal } = this.deadline;
     try {
       for (let sendsWrites = this.#lastWrite === 0; ; ) {
         const query = this.#queryOf('step', statement, sendsWrites);
+        const wasFresh = turn.isFresh;
         let answer = await group.query<StepAnswer | CursorName | null>(query, {
           timeoutMs: callTimeoutMsMax,
           signal,
+          ...(wasFresh && unconfirmed),
         });
+        // The turn may have ended while the answer was delayed. A draft does not run a repeated statement again.
+        if (wasFresh && !turn.isFresh) continue;
         if (answer !== 'missing' && answer && 'cursor' in answer) {
           const fetch: Fetch = { quorateCursor: answer.cursor, piece: query.number };
           const options = { ...routeTo(answer), timeoutMs: askAgainMs, signal };
