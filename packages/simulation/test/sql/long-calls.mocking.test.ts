@@ -2,18 +2,20 @@
 /** Long reads, streams and long writes under faults, in every way to run. */
 import type { Cluster, ClusterOptions } from '@quorate/cluster';
 import { Database } from '@quorate/sql';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import machine from '../../../sql/src/database-machine.ts';
+import { Transaction } from '../../../sql/src/engine/transaction.ts';
 import readTask from '../../../sql/src/side/read-task.ts';
 import writeTask from '../../../sql/src/side/write-task.ts';
 import { World } from '../../src/world/world.ts';
 import { limitDisk, patient } from './site.ts';
 
 const urlOf = (name: string) => new URL(`../../../sql/src/${name}.js`, import.meta.url);
+const read = vi.fn(readTask);
 const write = vi.fn(writeTask);
 const modules = {
   [urlOf('database-machine').href]: machine,
-  [urlOf('side/read-task').href]: readTask,
+  [urlOf('side/read-task').href]: read,
   [urlOf('side/write-task').href]: write,
 };
 const storage = { directory: '/data' };
@@ -28,7 +30,7 @@ const ways: Record<string, (readonly [string, ClusterOptions])[]> = {
   etcd: ['a', 'b'].map((name) => [name, { storage: { etcd } }]),
 };
 
-const numbers = (count: number) =>
+const numbers = (count: number | '?') =>
   `with recursive n(x) as (select 1 union all select x + 1 from n limit ${count})`;
 /** It is true, and outgrows a first attempt. */
 const slowly = `(${numbers(100_000)} select count(*) from n)`;
@@ -69,6 +71,7 @@ function play(
   script: (parts: Awaited<ReturnType<typeof open>>) => Promise<void>,
   world = new World({ seed: 1 }),
 ) {
+  read.mockReset();
   write.mockReset();
   return world.complete('the script', open(world, way).then(script), 300_000).finally(() => world.end());
 }
@@ -150,6 +153,46 @@ test('paused streams delay only further streams', () =>
     const waiting = pausedStream();
     expect(await paused[0]?.()).toBe(300);
     await waiting;
+  }));
+
+const countUpTo = `${numbers('?')} select count(*) count from n`;
+const long = 100_000;
+
+/** @returns a function that counts up to each of its numbers at once, and tells how many statements ran where */
+function counterOn(db: Database) {
+  const run = vi.spyOn(Transaction.prototype, 'run');
+  onTestFinished(() => run.mockRestore());
+  return async (...counts: number[]) => {
+    run.mockClear();
+    read.mockClear();
+    const results = await Promise.all(counts.map((count) => db.query(countUpTo, [count])));
+    expect(results).toEqual(counts.map((count) => [{ count }]));
+    return { near: run.mock.calls.length, aside: read.mock.calls.length };
+  };
+}
+
+test('after a long read, one call of its text goes to a side thread without a first attempt', () =>
+  play('memory', async ({ db }) => {
+    const count = counterOn(db);
+    expect(await count(long)).toEqual({ near: 1, aside: 1 });
+    expect(await count(long + 1)).toEqual({ near: 0, aside: 1 });
+    expect(await count(1, 2, 3)).toEqual({ near: 2, aside: 1 });
+    expect(await count(1)).toEqual({ near: 1, aside: 0 });
+  }));
+
+test('a short call of a text that was long does not wait for a side thread', () =>
+  play('memory', async ({ world, db }) => {
+    const rowsUpTo = `${numbers('?')} select x from n`;
+    const countRows = async (limit: number) => {
+      let count = 0;
+      for await (const _ of db.stream(rowsUpTo, [limit])) count++;
+      return count;
+    };
+    expect(await countRows(long)).toBe(long);
+    await Promise.all(Array.from({ length: 16 }, () => db.stream(everything).next()));
+    const beganMs = world.time.nowMs;
+    expect(await countRows(3)).toBe(3);
+    expect(world.time.nowMs - beganMs).toBeLessThan(100);
   }));
 
 test('a stream stays open while its consumer needs over a minute for one piece', () =>

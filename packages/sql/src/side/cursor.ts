@@ -12,6 +12,7 @@ import { firstAttemptOf, outgrown } from '../engine/transaction.ts';
 import { checkedValue, type SqlStatement } from '../engine/values.ts';
 import type { SqlState } from '../sql-state.ts';
 import type { Failure } from './failure.ts';
+import type { LongTexts } from './long-texts.ts';
 import {
   type CursorName,
   cursorLost,
@@ -20,8 +21,8 @@ import {
   type Piece,
   type ReadKind,
 } from './read-messages.ts';
-import type { LongRead } from './read-task.ts';
-import { callAside } from './side-calls.ts';
+import type { LongRead, ThreadPiece } from './read-task.ts';
+import { callAside, hasFreeThread } from './side-calls.ts';
 
 const module = new URL('./read-task.js', import.meta.url);
 const idleMs = 60_000;
@@ -31,14 +32,19 @@ const graceMs = 1_000;
 /** @returns the answer of `run`, or the name of a cursor if the statement is long and its caller accepts one */
 export function answerOrOpen(
   { home, pages }: SqlState,
+  longTexts: LongTexts,
   given: SqlStatement,
   run: (statement: SqlStatement) => unknown,
 ): unknown {
   const kind = given[0]?.startsWith?.(hints.query) ? 'query' : 'stream';
   if (home.side === undefined || !given[0]?.startsWith?.(hints[kind])) return run(given);
   const text = given[0].slice(hints[kind].length);
+  // The read may be short this time, so it must not wait behind long ones without an attempt.
+  const skipsAttempt = longTexts.take(text) && hasFreeThread(home.side, kind);
   try {
-    const answer = firstAttemptOf(() => run(given.with(0, text) as unknown as SqlStatement));
+    const answer = skipsAttempt
+      ? outgrown
+      : firstAttemptOf(() => run(given.with(0, text) as unknown as SqlStatement));
     if (answer !== outgrown) return answer;
   } catch (error) {
     if (!(kind === 'stream' && error instanceof SqlError && error.details?.limit === 'result')) throw error;
@@ -52,7 +58,7 @@ export function answerOrOpen(
     level: pages.marks.level,
     seed: [timeMs, platformOf(clock).randomSeed()],
   };
-  return new Cursor(home.side, kind, read, pages.image()).name;
+  return new Cursor(home.side, kind, read, pages.image(), longTexts).name;
 }
 
 export class Cursor {
@@ -61,6 +67,7 @@ export class Cursor {
   readonly #kind: ReadKind;
   readonly #read: LongRead;
   readonly #image: PageImage;
+  readonly #longTexts: LongTexts | undefined;
   readonly #stop = new AbortController();
   /** The number of the piece that was last requested. A retried query opens several cursors, so no thread starts before. */
   #piece = -1;
@@ -70,12 +77,13 @@ export class Cursor {
   #resume: (() => void) | undefined;
   #expiry: Timer | undefined;
 
-  constructor(host: SideHost, kind: ReadKind, read: LongRead, image: PageImage) {
+  constructor(host: SideHost, kind: ReadKind, read: LongRead, image: PageImage, longTexts?: LongTexts) {
     this.name = { node: host.node, cursor: platformOf(host.clock).randomUuid() };
     this.#host = host;
     this.#kind = kind;
     this.#read = read;
     this.#image = image;
+    this.#longTexts = longTexts;
     host.calls.set(this.name.cursor, this);
     this.#expireAfter(idleMs);
   }
@@ -102,7 +110,8 @@ export class Cursor {
     this.#ready = undefined;
     if (++this.#piece > 0) return this.#resume?.();
     let last: Piece | Failure = cursorLost;
-    const take = async (piece: Piece | Failure): Promise<void> => {
+    const take = async ({ isLong, ...piece }: ThreadPiece): Promise<void> => {
+      if (isLong) this.#longTexts?.add(this.#read.text);
       // The last piece is offered when the thread is free, so that closing the cursor does not terminate it.
       if ('code' in piece || piece.isLast) last = piece;
       else

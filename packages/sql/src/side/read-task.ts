@@ -21,6 +21,9 @@ export interface LongRead {
   readonly seed: readonly number[];
 }
 
+/** `isLong` tells the node, with the last piece, that a first attempt would not have been enough. */
+export type ThreadPiece = (Piece | Failure) & { readonly isLong?: boolean };
+
 const pieceBytes = 2 ** 18;
 /** Rows that are found slowly are sent after this much work, so that a stream does not time out while it has some. */
 const pieceWork = 250e6;
@@ -28,7 +31,7 @@ const pieceWork = 250e6;
 export default function* read(
   input: LongRead & SharedImage & { readonly leftMs: number },
   link: SideLink<PageRequest>,
-): Generator<Piece | Failure> {
+): Generator<ThreadPiece> {
   const work = Math.min(budgets.ample.work, Math.ceil(input.leftMs * link.instructionsPerMs));
   const budget = { ...budgets.call, work, memoryBytes: readMemoryMiB * 2 ** 20 };
   const pages = new ThreadPages(input, link);
@@ -44,15 +47,19 @@ export default function* read(
     engine.seed[3] = -1;
     const { columns, next } = connection.openRead(input.text, input.values);
     const rows: SqlValue[][] = [];
+    let workDone = 0;
     for (let row = next(), bytes = 0; row !== undefined; row = next()) {
       rows.push(row);
       bytes += bytesOfRow(row);
       if (bytes < pieceBytes && work - engine.workLeft < pieceWork) continue;
       yield { columns, rows: rows.splice(0), isLast: false };
       bytes = 0;
+      workDone += work - engine.workLeft;
       engine.workLeft = work;
     }
-    yield { columns, rows, isLast: true };
+    workDone += work - engine.workLeft;
+    const isLong = workDone > budgets.cached.work || engine.heap.length > budgets.cached.memoryBytes;
+    yield { columns, rows, isLast: true, isLong };
   } catch (error) {
     const verdict = error instanceof SqlError ? error : verdictOn(error, engine, budget);
     if (verdict === undefined) throw error;

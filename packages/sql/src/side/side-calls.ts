@@ -19,6 +19,11 @@ export interface SideCall<Input, Piece> {
   written?(number: number, page: Uint8Array): void;
 }
 
+/** Whether a call would start at once. */
+export function hasFreeThread({ queue }: SideHost, kind: keyof typeof threadsMax): boolean {
+  return [...queue].filter((one) => one.kind === kind).length < threadsMax[kind];
+}
+
 /** Rejects if the thread fails or is terminated. */
 export async function callAside<Input, Piece>(
   { clock, queue }: SideHost,
