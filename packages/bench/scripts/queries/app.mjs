@@ -68,14 +68,15 @@ const steps = {
     await Promise.all(Array.from({ length: count }, watch));
   },
 
-  /** Calls an actor ten times a second until the index is ready, or has passed so many actors. */
+  /** Calls an actor ten times a second until the index is ready, or has passed so many actors. It notes the peak memory in each tenth. */
   async awaitBackfill(enough) {
-    const seen = { calls: 0, slowestCallMs: 0, peakMb: 0, firstScanned: undefined, scanned: 0 };
+    const seen = { calls: 0, slowestCallMs: 0, peakMb: {}, firstScanned: undefined, scanned: 0 };
     for (let isReady = false; !isReady && seen.scanned < enough; seen.calls++) {
       const startMs = performance.now();
       await operations.call();
       seen.slowestCallMs = Math.max(seen.slowestCallMs, Math.round(performance.now() - startMs));
-      seen.peakMb = Math.max(seen.peakMb, Math.round(process.memoryUsage.rss() / 1e6));
+      const tenth = Math.floor((10 * seen.scanned) / size);
+      seen.peakMb[tenth] = Math.max(seen.peakMb[tenth] ?? 0, Math.round(process.memoryUsage.rss() / 1e6));
       isReady = await tickets
         .query('byOwner', { limit: 0 }, { timeoutMs: 100 })
         .then(Boolean, ({ message }) => {

@@ -6,6 +6,7 @@ import { openCursor, sealCursor } from '../actors/indexes/cursors.ts';
 import { sinceNameOf } from '../actors/indexes/declared-index.ts';
 import { type Head, unpackHead } from '../actors/indexes/index-head.ts';
 import { fieldsMax } from '../actors/indexes/index-keys.ts';
+import { unpackPage } from '../actors/indexes/index-page.ts';
 import { readHeads } from '../actors/indexes/index-upkeep.ts';
 import { queryOf, rangeBehind } from '../actors/indexes/query-options.ts';
 import type { ActorGroup } from '../actors/message.ts';
@@ -62,10 +63,9 @@ export class IndexInspector {
     if (after !== undefined && key === undefined)
       throw new CodedError('ERR_CURSOR_INVALID', `after is not a cursor of the index "${name}"`, {});
     const rest = key === undefined ? range : rangeBehind(range, key);
-    const { head, rows, stale, hasMore, count } = (await this.#group.query(
-      ['index', rest],
-      limits,
-    )) as IndexPage;
+    const { head, rows, stale, hasMore, count } = unpackPage(
+      (await this.#group.query(['index', rest], limits)) as IndexPage,
+    );
     if (head === null) {
       const line = `the index "${name}" has yet to be built or repaired by the app (${scanned} actors so far)`;
       throw new CodedError('ERR_UPGRADE_PENDING', line, {});

@@ -80,6 +80,6 @@ test('a call makes only the live query of its owner read again', async () => {
   // A new live query reads its page a few times, until all its watches stand.
   await eventually(async () => {
     for (let left = 3; left > 0; left--)
-      expect([1, 2, 3, 4]).toContain(await sumOf('calls', change, 'row_number'));
+      expect([1, 2, 3, 4]).toContain(await sumOf('calls', change, 'AS has_stale'));
   });
 }, 120_000);

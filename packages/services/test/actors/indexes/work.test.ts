@@ -4,7 +4,7 @@ import type { NotYet } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { TopicIndex } from '../../../../consensus/src/replica/topic-index.ts';
 import { type Index, indexesOf, recordIn } from '../../../src/actors/indexes/declared-index.ts';
-import { digestOf } from '../../../src/actors/indexes/index-page.ts';
+import { digestOf, unpackPage } from '../../../src/actors/indexes/index-page.ts';
 import { queryOf } from '../../../src/actors/indexes/query-options.ts';
 import { TreeIndexes } from '../../../src/actors/indexes/tree-indexes.ts';
 import { ActorTable, noTimers } from '../../../src/actors/replicated/actor-table.ts';
@@ -54,7 +54,10 @@ function deskOf(count: number, owners: number) {
 test('a call and a page visit at most twice as many pages among forty times the actors', () => {
   const [few, many] = [1_000, 40_000].map((count) => {
     const { set, pageOf, visitsOf, indexes } = deskOf(count, 10);
-    expect(pageOf('u1', { from: 500 })).toMatchObject({ rows: { length: 20 }, hasMore: true });
+    expect(unpackPage(pageOf('u1', { from: 500 }) as never)).toMatchObject({
+      rows: { length: 20 },
+      hasMore: true,
+    });
     expect(indexes.scan({ from: '' }).actors).toHaveLength(512);
     return {
       call: visitsOf((at) => set(`t${at}`, 'u1', 17 * at)),
@@ -68,7 +71,7 @@ test('a call and a page visit at most twice as many pages among forty times the 
 test.for([{}, { countUpTo: 100 }])('a call wakes only the live queries of its owners, with %j', (options) => {
   const { set, pageOf, waiting, woken } = deskOf(2_000, 2_000);
   for (let at = 0; at < 2_000; at++) {
-    const seen = digestOf(pageOf(`u${at}`, options) as never);
+    const seen = digestOf(unpackPage(pageOf(`u${at}`, options) as never));
     waiting.add(`u${at}`, (pageOf(`u${at}`, options, seen) as NotYet).topics);
   }
   set('t1', 'u1', -1);

@@ -1,7 +1,7 @@
 /** Reads the pages of indexes in rows, and waits for their changes. */
 import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
 import type { IndexPage, IndexRange } from '@quorate/cluster/store/format/row-indexes';
-import { digestOf, incompletePage } from '../../indexes/index-page.ts';
+import { digestOf, incompletePage, unpackPage } from '../../indexes/index-page.ts';
 import { Request } from '../request.ts';
 import { type Patience, ReadQueue } from './read-queue.ts';
 
@@ -42,8 +42,9 @@ export class IndexPages {
         // The read below reports the same end.
         change.promise.catch(() => undefined);
         const page = await this.#liveReads.add(range, patience);
-        if (digestOf(page) !== seen) return page;
-        for (const [, id, revision] of isFirst ? [...page.rows, ...page.stale] : [])
+        const found = unpackPage(page);
+        if (digestOf(found) !== seen) return page;
+        for (const [, id, revision] of isFirst ? [...found.rows, ...found.stale] : [])
           stops.push(host.views.watch(kind, id, revision, onChange));
       }
     } finally {

@@ -20,7 +20,7 @@ export const plantedFaults: Record<string, PlantedFault> = {
         (query) =>
           function (this: TreeIndexes, ...given) {
             const page = query.apply(this, given);
-            return page instanceof NotYet ? page : { ...page, stale: [] };
+            return page instanceof NotYet ? page : { ...page, stale: new Uint8Array(0) };
           },
       ),
   },
