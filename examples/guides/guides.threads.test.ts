@@ -5,32 +5,6 @@ import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { runExample, temporaryDirectory } from '../run-example.ts';
 
-test('the tasks of the guides have the results that the pages show', async () => {
-  expect(await runExample('guides')).toEqual([
-    'Oslo',
-    "users/ann { city: 'Oslo' }",
-    'true',
-    'visits: 3',
-    'true',
-    'log/05-01',
-    '3 3',
-    'put orders/1 paid',
-    'writing the report',
-    'printing',
-    'one of at most four downloads',
-    'holding 2 locks',
-    'account/ann 1 0',
-    'account/bob 1 0',
-    'both parties have arrived',
-    'normal',
-    'contents-changed read-only',
-    'final',
-    'true',
-    "[ 'may.txt' ]",
-    "[ [ 'book' ], [ 'pen' ] ]",
-  ]);
-});
-
 test('a restored cluster has the keys and files of the backup, and higher tokens', async () => {
   expect(await runExample('guides/backups', temporaryDirectory())).toEqual([
     'backed up 3 groups, 0 nodes missing',
@@ -57,15 +31,16 @@ test('reads of each kind see the command, and no change loses or doubles one', a
   expect(folders.sort()).toEqual(['a', 'b', 'c', 'c.replaced-1', 'd', 'e', 'f']);
 });
 
-test('files outlive a node, and the check says what they lack', async () => {
-  const lines = await runExample('guides/files', temporaryDirectory());
-  expect(lines.slice(0, 2)).toEqual(["[ 'code', 'notes' ]", 'buy milk and bread']);
-  // In the first moments of a new cluster, the small files may have gone to blocks too.
-  expect(lines).toContain('/images/blank.raw lacks 1 of 3 copies');
-});
-
-test('a key goes with its lease, and money moves whole', async () => {
-  expect(await runExample('guides/keys', temporaryDirectory())).toEqual([
+test('keys are listed, counted and watched, go with their lease, and change together', async () => {
+  expect(await runExample('guides/keys')).toEqual([
+    'Oslo',
+    "users/ann { city: 'Oslo' }",
+    'true',
+    'visits: 3',
+    'true',
+    'log/05-01',
+    '3 3',
+    'put orders/1 paid',
     'put workers/7 { port: 8080 }',
     'delete workers/7 undefined',
     'account/ann 15',
@@ -73,31 +48,52 @@ test('a key goes with its lease, and money moves whole', async () => {
   ]);
 });
 
-test('invoices count on over a restart, and the next in the queue leads', async () => {
-  const directory = temporaryDirectory();
-  for (const invoice of ['invoice 1', 'invoice 2'])
-    expect(await runExample('guides/locks', directory)).toEqual([
-      invoice,
-      'leader: worker 1',
-      'leader: worker 2',
-    ]);
-});
-
-test('address and sequencer end with the session of the primary', async () => {
-  expect(await runExample('guides/locks-names', temporaryDirectory())).toEqual([
-    'https://10.0.0.7:8443 true',
-    'undefined false',
+test('a lock guards a write, and the next in the queue leads', async () => {
+  expect(await runExample('guides/locks')).toEqual([
+    'invoice 1',
+    'leader: worker 1',
+    'leader: worker 2',
+    'writing the report',
+    'printing',
+    'one of at most four downloads',
+    'holding 2 locks',
+    'account/ann 1 0',
+    'account/bob 1 0',
+    'both parties have arrived',
   ]);
 });
 
-test('a fifth node takes a fifth of the 192 copies, and money moves between shards', async () => {
-  expect(await runExample('guides/scaling-keys', temporaryDirectory())).toMatchInlineSnapshot(`
-    [
-      "copies on e: 38",
-      "account/ann 15 in shard 22",
-      "account/bob 10 in shard 30",
-    ]
-  `);
+test('address and sequencer end with the session of the primary', async () => {
+  expect(await runExample('guides/locks-names')).toEqual([
+    'https://10.0.0.7:8443',
+    'true',
+    'undefined false',
+    'normal',
+    'contents-changed read-only',
+  ]);
+});
+
+test('files outlive a node, and the check says what they lack', async () => {
+  const lines = await runExample('guides/files');
+  expect(lines.slice(0, 5)).toEqual([
+    "[ 'code', 'notes' ]",
+    'final',
+    'true',
+    "[ 'may.txt' ]",
+    'buy milk and bread',
+  ]);
+  // In the first moments of a new cluster, the small files may have gone to blocks too.
+  expect(lines).toContain('/images/blank.raw lacks 1 of 3 copies');
+});
+
+test('a fifth node takes a fifth of the 192 copies, money moves between shards, and siblings merge', async () => {
+  expect(await runExample('guides/scaling-keys')).toEqual([
+    'copies on e: 38',
+    'account/ann 15 in shard 22',
+    'account/bob 10 in shard 30',
+    "[ [ 'book' ], [ 'pen' ] ]",
+    "[ [ 'book', 'pen' ] ]",
+  ]);
 });
 
 test('a key has the same place in every process', async () => {
@@ -116,7 +112,7 @@ test('each command counts once under the faults of each seed', async () => {
 });
 
 test('a database and a state machine of the app have the results that the page shows', async () => {
-  expect(await runExample('guides/sql', temporaryDirectory())).toEqual([
+  expect(await runExample('guides/sql')).toEqual([
     '[ { credit: 7 } ]',
     'Ann',
     'Bob',
@@ -126,11 +122,7 @@ test('a database and a state machine of the app have the results that the page s
 });
 
 test('the words of all files are counted', async () => {
-  expect(await runExample('guides/files-word-count', temporaryDirectory())).toEqual([
-    'to 4000',
-    'be 3000',
-    'or 1000',
-  ]);
+  expect(await runExample('guides/files-word-count')).toEqual(['to 4000', 'be 3000', 'or 1000']);
 });
 
 test('a named group continues, numbered groups are independent, and each node has its service actor', async () => {

@@ -1,4 +1,4 @@
-/** Spreads keys and requests over nodes. Needs no cluster. */
+/** Spreads keys and requests over nodes. It needs no cluster: `node examples/dist/guides/scaling-keys-hashing.js`. */
 import { Balancer, HashRing, jumpHash, rendezvousHash } from 'quorate/services';
 
 const ring = new HashRing(['a', 'b', 'c']);

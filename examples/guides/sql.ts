@@ -1,15 +1,12 @@
-/** The code of the guide on SQL. Run it with an empty folder as its argument. */
-import { Cluster } from 'quorate';
-import { Jobs } from 'quorate/services';
+/** The code of docs/guides/sql.md. */
+import { embed } from 'quorate/embed';
 import { Database } from 'quorate/sql';
-import type seats from './actors/seats.ts';
+import receipt from './actors/receipt.ts';
+import seats from './actors/seats.ts';
 
-await using cluster = await Cluster.start({
-  nodes: 3,
-  storage: { directory: process.argv[2] ?? './data' },
-  stateMachines: { seats: new URL('./actors/seats.js', import.meta.url) },
-});
+const quorate = embed({ stateMachines: { seats }, tasks: { receipt }, storage: { directory: './sql-data' } });
 
+const { cluster } = await quorate.open();
 const db = await Database.open(cluster, 'shop');
 await db.run('create table if not exists users (id integer primary key, name text, credit integer)');
 const { lastId } = await db.run('insert into users (name, credit) values (?, ?)', ['Ann', 10]);
@@ -29,10 +26,9 @@ await db.transaction(async (tx) => {
 });
 const [pending] = await db.query<{ id: string }>('select id from outbox');
 
-await using jobs = await Jobs.open(cluster);
-const sendMail = new URL('./actors/send-mail.js', import.meta.url);
+const { jobs, tasks } = await quorate.open();
 for (const row of await db.query<{ id: string; recipient: string }>('select * from outbox limit 100')) {
-  await jobs.enqueue(sendMail, row.recipient, { id: row.id });
+  await jobs.enqueue(tasks.receipt, row.recipient, { id: row.id });
   await db.run('delete from outbox where id = ?', [row.id]);
 }
 if (pending !== undefined) console.log(await jobs.wait(pending.id)); // a receipt for Ann
@@ -43,3 +39,5 @@ await db.run('create index if not exists by_name on users (name)', [], {
 
 const hall = await cluster.openGroup<typeof seats>('hall', { stateMachine: 'seats' });
 console.log(await hall.propose({ seat: 7, name: 'Ann' }), await hall.query(7)); // true Ann
+
+await quorate.close();

@@ -78,7 +78,7 @@ const programs = {
   keyv: `
     import Keyv from 'keyv';
     import { KeyvStore } from 'quorate/keyv';
-    ${example('adapters.md', 'KeyvStore')}
+    ${example('keys.md', 'KeyvStore')}
     await cache.set('key', 1);
     const other = new Keyv({ store: new KeyvStore(kv), namespace: 'other' });
     await other.set('key', 2);
@@ -90,7 +90,7 @@ const programs = {
     import express from 'express';
     import session from 'express-session';
     import { expressSessionStore } from 'quorate/session';
-    ${example('adapters.md', 'expressSessionStore')}
+    ${example('keys.md', 'expressSessionStore')}
     const app = express().use(sessions).get('/', ({ session }, response) => response.json((session.visits = (session.visits ?? 0) + 1)));
     const server = app.listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -105,7 +105,7 @@ const programs = {
     import fastify from 'fastify';
     import { fastifySessionStore } from 'quorate/session';
     const app = fastify();
-    ${example('adapters.md', 'fastifySessionStore')}
+    ${example('keys.md', 'fastifySessionStore')}
     app.get('/', async ({ session }) => (session.visits = (session.visits ?? 0) + 1));
     const first = await app.inject('/');
     const again = () => app.inject({ url: '/', cookies: { sessionId: first.cookies[0].value } });

@@ -17,9 +17,9 @@ import {
   compile,
   esbuild,
   failsNamingTheSetting,
-  runsProgramsOfReadme,
-  runsInvoiceOfGuide,
+  issuesInvoices,
   runsMain,
+  runsProgramsOfReadme,
   tsc,
 } from './uses.ts';
 
@@ -187,10 +187,10 @@ describe.each([
 
   // The files are the same whichever package manager installed them, so only npm's are run on every Node.
   test.each(manager === 'npm' ? nodes : [installer])(
-    'the invoice example of the guide to locks and the commands run on Node %i',
+    'a program with a lock and the commands run on Node %i',
     async (node) => {
       const app = await appOn(node, name);
-      await runsInvoiceOfGuide(app);
+      await issuesInvoices(app);
       // `--no`: never a package of that name from the registry.
       await runsCommands(app, 'npx', '--no', '--');
     },
@@ -261,7 +261,7 @@ describe('the failures that the install page describes', () => {
   test('Bun installs no code from a git URL, and cannot build it when trusted', async () => {
     const app = await newProject(20, 'bun-git', 'Bun');
     await app.run('bun', 'add', sources.git);
-    await expect(runsInvoiceOfGuide(app)).rejects.toThrow('ERR_MODULE_NOT_FOUND');
+    await expect(issuesInvoices(app)).rejects.toThrow('ERR_MODULE_NOT_FOUND');
     await expect(app.run('bun', 'pm', 'trust', 'quorate')).rejects.toThrow(
       'prepare script from "quorate" exited',
     );

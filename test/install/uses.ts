@@ -24,9 +24,22 @@ function programsIn(page: string): (string | undefined)[] {
   );
 }
 
-export const [invoice = ''] = programsIn('docs/guides/locks.md');
+/** It needs neither a build nor another package. */
+export const invoice = `
+  import { Cluster } from 'quorate';
+  import { Kv, Locks } from 'quorate/services';
 
-export async function runsInvoiceOfGuide(app: App): Promise<void> {
+  const cluster = await Cluster.start({ nodes: 3, storage: { directory: process.argv[2] ?? './data' } });
+  const kv = await Kv.open(cluster);
+  const locks = await Locks.open(cluster);
+  await locks.using('invoices', async (lock) => {
+    const next = Number((await kv.get('invoices/last'))?.value ?? 0) + 1;
+    await kv.put('invoices/last', next, { lock });
+    console.log('invoice', next);
+  });
+  await cluster.stop();`;
+
+export async function issuesInvoices(app: App): Promise<void> {
   app.write('first.mjs', invoice);
   const data = newData(app);
   expect(await app.node('first.mjs', data)).toEqual(['invoice 1']);

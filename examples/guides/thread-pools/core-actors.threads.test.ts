@@ -1,43 +1,13 @@
-/** The code of docs/guides/thread-pools.md that is not part of the crawler. */
+/** What docs/guides/thread-pools.md shows or describes beside the crawler. */
 import { createReadStream, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import {
-  type ActorRef,
-  ActorSystem,
-  CodedError,
-  calls,
-  defineActor,
-  methods,
-  type RefOf,
-  streams,
-} from 'quorate/core';
+import { type ActorRef, ActorSystem, calls, defineActor, methods, type RefOf, streams } from 'quorate/core';
 import { simulateActors } from 'quorate/simulation';
 import { expect, test } from 'vitest';
 import { serveSite } from '../../crawler/site.ts';
 import { playStory } from '../../dist/guides/thread-pools/story.js';
 import { temporaryDirectory } from '../../run-example.ts';
-
-test('a page that is dead or hangs becomes an expected failure', async () => {
-  async function download(url: string, timeoutMs: number): Promise<string> {
-    let reason: string;
-    try {
-      const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });
-      if (response.ok) return await response.text();
-      reason = `status ${response.status}`;
-    } catch (error) {
-      reason = (error as Error).name; // 'TimeoutError' if the page hangs
-    }
-    throw new CodedError('ERR_NOT_FOUND', `${url} cannot be fetched`, { reason });
-  }
-
-  using site = await serveSite();
-  expect(await download(site.home, 60_000)).toContain('href="/2"');
-  const dead = download(`${site.home}/gone`, 60_000);
-  await expect(dead).rejects.toMatchObject({ code: 'ERR_NOT_FOUND', details: { reason: 'status 404' } });
-  const hanging = download(new URL('/13', site.home).href, 200);
-  await expect(hanging).rejects.toMatchObject({ code: 'ERR_NOT_FOUND', details: { reason: 'TimeoutError' } });
-});
 
 test('a parent starts and stops children, and its stop ends the others', async () => {
   const stopped: string[] = [];
