@@ -17,7 +17,7 @@ import {
 import { definitionAt } from '../actors/indexes/tickets.mjs';
 import { Children } from '../processes/child.ts';
 import { Child } from './child.ts';
-import { onRows, patient, type RealPostgres, Site, times } from './site.ts';
+import { installForRole, onRows, patient, type RealPostgres, Site, times } from './site.ts';
 
 const shared = new Site();
 let server: RealPostgres;
@@ -84,6 +84,17 @@ describe('on rows', { timeout: 120_000 }, () => {
     expect(await plain.cluster.prometheus(patient)).toContain('backfill_actors{definition="account"} 512');
     const { tickets } = await open('ada');
     expect((await tickets.query('byLead', { prefix: ['ada'], countUpTo: 999 }, patient)).count).toBe(600);
+  });
+
+  test('the rows of revision 4 keep their entries and cursors', async () => {
+    await using site = new Site();
+    const read = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
+    const own = await site.server();
+    await installForRole(own);
+    await own.sql(read('indexes.sql'));
+    const stateMachines = { tickets: ticketsModule() };
+    const { cluster } = await site.start(onRows(own), undefined, { stateMachines });
+    await expectStoredIndexes(cluster, read('indexes-cursor.txt'));
   });
 
   test('a move to rows and back keeps the indexes and their cursors', async ({ onTestFinished }) => {

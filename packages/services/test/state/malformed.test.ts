@@ -309,6 +309,8 @@ const indexHead = packHead({
   round: 0,
   from: '',
   usedDefaults: [],
+  openedWith: 0,
+  deletedAt: 0,
   unusedHours: 0,
   countedAtMs: 0,
 });

@@ -2,9 +2,13 @@
 import type { Cluster } from '@quorate/cluster';
 import { environmentOf } from '@quorate/cluster/groups/environment';
 import type { Clock } from '@quorate/core';
+import { pause } from '@quorate/core/internal';
 import { expect } from 'vitest';
+import { unpackHead } from '../../../src/actors/indexes/index-head.ts';
 import { dropUnusedIndexes, hourMs, readHeads, reindex } from '../../../src/actors/indexes/index-upkeep.ts';
 import { type ActorGroup, effectsVersion } from '../../../src/actors/message.ts';
+import { ActorEditor } from '../../../src/inspection/actor-editor.ts';
+import { findRunningActors } from '../../../src/inspection/running-actors.ts';
 import { idsOf, patient, store, type Tickets } from './desk.ts';
 
 /** Stops the former release, and starts this one on the same data. */
@@ -21,7 +25,7 @@ export function groupOf(cluster: Cluster): Promise<ActorGroup> {
 }
 
 /** Runs the upkeep of code without indexes for so many hours, which take no time. */
-async function runFor(hours: number, cluster: Cluster, fromMs: number): Promise<void> {
+async function runFor(hours: number, cluster: Cluster, fromMs: number, migrations = 0): Promise<void> {
   const ending = new AbortController();
   let passed = 0;
   const clock = {
@@ -29,7 +33,28 @@ async function runFor(hours: number, cluster: Cluster, fromMs: number): Promise<
     after: (_: number, run: () => void) =>
       cluster.clock.after(0, () => (passed++ < hours ? run() : ending.abort())),
   };
-  await dropUnusedIndexes(await groupOf(cluster), clock as Clock, () => false, ending.signal);
+  const retrying = { clock: clock as Clock, signal: ending.signal, warn: expect.unreachable };
+  await dropUnusedIndexes(await groupOf(cluster), () => false, migrations, retrying);
+}
+
+async function headsOf(cluster: Cluster) {
+  return Array.from((await readHeads(await groupOf(cluster), patient))?.values() ?? [], unpackHead);
+}
+
+/** Waits for the work that a release does in the background after `open`. */
+async function untilHeads(cluster: Cluster, field: 'openedWith' | 'deletedAt', value: number): Promise<void> {
+  for (let looks = 0; (await headsOf(cluster)).some((head) => head[field] !== value); looks++) {
+    expect(looks, `${field} becomes ${value}`).toBeLessThan(1_000);
+    await pause(cluster.clock, 20);
+  }
+}
+
+/** What `quorate actors tickets ID --set` does, or `--remove` without a state. */
+async function repair(cluster: Cluster, id: string, state?: object): Promise<void> {
+  const inspector = await (await findRunningActors(cluster, patient)).inspect('tickets');
+  const editor = new ActorEditor(inspector, patient);
+  const revision = (await inspector.actor(id))?.revision ?? 0;
+  await (state === undefined ? editor.remove(id, revision) : editor.set(id, revision, state));
 }
 
 const problemsOf = async (cluster: Cluster) => (await cluster.health(patient)).problems.join();
@@ -140,12 +165,14 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     await store(tickets, { a: { owner: 'ada', note: ' a ' }, broken: { owner: 'bo', note: null } });
     await ofOwner(tickets, 'ada');
     await tickets.query('byTag', { prefix: [''] }, patient);
-    const heads = await readHeads(await groupOf(cluster), patient);
+    const heads = (await headsOf(cluster)).map((head) => ({ ...head, openedWith: 1 }));
     ({ tickets, cluster } = await deploy('trimmed'));
     expect((await ofOwner(tickets, 'ada')).actors).toMatchObject([{ id: 'a', state: { note: 'a' } }]);
     const [broken] = (await ofOwner(tickets, 'bo')).actors;
     expect(() => broken?.state).toThrow('migrations[0] failed for the actor "broken"');
-    expect(await readHeads(await groupOf(cluster), patient), 'nothing was scanned').toEqual(heads);
+    await untilHeads(cluster, 'openedWith', 1);
+    await runFor(0, cluster, 0, 1);
+    expect(await headsOf(cluster), 'no scan, also if the next release lacks the indexes').toEqual(heads);
     await store(tickets, { a: { rank: 1 } });
     ({ tickets } = await deploy('indexed'));
     expect(idsOf(await tickets.query('byOwner', {}, patient))).toEqual(['a', 'broken']);
@@ -163,14 +190,77 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     expect((await ofOwner(tickets, 'BO')).actors).toMatchObject([{ state: { rank: 1 } }]);
   },
 
-  async 'an actor that cannot be indexed fails the query, which names it'(deploy) {
-    await store((await deploy('plain')).tickets, { broken: { note: null } });
+  async 'an index that is declared again takes the migrations from in between'(deploy) {
+    let { tickets, cluster } = await deploy('indexed');
+    await store(tickets, { a: { owner: 'ada' }, b: { owner: 'ada' }, c: { owner: 'ada' } });
+    await ofOwner(tickets, 'ada');
+    // This attempt to change the field is rolled back.
+    await untilHeads((await deploy('shouting')).cluster, 'openedWith', 1);
+    await untilHeads((await deploy('indexed')).cluster, 'openedWith', 0);
+    ({ tickets, cluster } = await deploy('deleted'));
+    await untilHeads(cluster, 'deletedAt', 1);
+    await store(tickets, { a: {} });
+    ({ tickets } = await deploy('shouting'));
+    await store(tickets, { b: {} });
+    expect(idsOf(await ofOwner(tickets, 'ADA'))).toEqual(['a', 'b', 'c']);
+    expect(await tickets.get('c', patient)).toMatchObject({ owner: 'ADA' });
+  },
+
+  async 'an index that has been unused for two hours also takes the migrations that it had refused'(deploy) {
+    const first = await deploy('indexed');
+    await store(first.tickets, { a: { owner: 'ada' } });
+    await ofOwner(first.tickets, 'ada');
+    await untilHeads((await deploy('shouting')).cluster, 'openedWith', 1);
+    await runFor(2, (await deploy('deleted')).cluster, 0, 1);
+    expect(idsOf(await ofOwner((await deploy('shouting')).tickets, 'ADA'))).toEqual(['a']);
+  },
+
+  async 'the rollback of a deletion scans nothing, and the deletion is forgotten'(deploy) {
+    const first = await deploy('indexed');
+    await store(first.tickets, { a: { owner: 'ada' } });
+    await ofOwner(first.tickets, 'ada');
+    const { cluster } = await deploy('plain');
+    await runFor(0, cluster, cluster.clock.wallMs() - 3 * hourMs, 1);
+    await untilHeads(cluster, 'deletedAt', 1);
+    await untilHeads((await deploy('indexed')).cluster, 'deletedAt', 0);
+    const later = await deploy('trimmed');
+    expect(idsOf(await ofOwner(later.tickets, 'ada'))).toEqual(['a']);
+    expect((await headsOf(later.cluster)).map(({ round }) => round)).toEqual([0, 0, 0]);
+  },
+
+  async 'actors that cannot be indexed fail the query, which says how to repair them'(deploy) {
+    const broken = { owner: 'ada', note: null };
+    await store((await deploy('plain')).tickets, { a: { owner: 'ada' }, b: broken, '$(c)': broken });
+    const { tickets, cluster } = await deploy('trimmed');
+    const lacks = (id: string, word: string) =>
+      expect(ofOwner(tickets, 'bo')).rejects.toMatchObject({
+        code: 'ERR_UPGRADE_PENDING',
+        message: expect.stringContaining(`lacks the actor "${id}": migrations[0] failed`),
+        stack: expect.stringContaining(`quorate actors tickets ${word} --set FILE --if-revision N`),
+      });
+    await lacks('$(c)', 'ID');
+    await repair(cluster, '$(c)');
+    await lacks('b', 'b');
+    await repair(cluster, 'b', { owner: 'ada', note: '' });
+    expect(idsOf(await ofOwner(tickets, 'ada'))).toEqual(['a', 'b']);
+  },
+
+  async 'if too many actors cannot be indexed for a page, the error still names one'(deploy) {
+    await store((await deploy('plain')).tickets, ranked(257, { note: null }));
     const { tickets } = await deploy('trimmed');
-    const lacking = {
-      code: 'ERR_UPGRADE_PENDING',
-      message: expect.stringContaining('lacks the actor "broken"'),
-    };
-    await expect(ofOwner(tickets, 'ada')).rejects.toMatchObject(lacking);
+    const failure = () => tickets.query('byOwner', {}, { timeoutMs: 500 }).then(String, String);
+    for (let tries = 0; !(await failure()).includes('quorate actors tickets t0 --set'); tries++)
+      expect(tries).toBeLessThan(60);
+  },
+
+  async 'a scan leaves no former entry of an actor whose new record fits into no command'(deploy) {
+    await store((await deploy('plain')).tickets, { a: {} });
+    const tagged = async (tickets: Tickets, tag: number) =>
+      idsOf(await tickets.query('byTag', { prefix: [tag as never] }, patient));
+    expect(await tagged((await deploy('oneTag')).tickets, 0)).toEqual(['a']);
+    const { tickets, cluster } = await deploy('manyTags');
+    await reindex(await groupOf(cluster), patient);
+    expect(await tagged(tickets, 7)).toEqual(['a']);
   },
 
   async 'lists agree with get about defaults'(deploy) {

@@ -14,13 +14,24 @@ const withLead = (lead) => ({
   indexes: { byLead: ['lead'] },
   migrations: [(old) => ({ ...old, lead })],
 });
+/** @type {(length: number) => Release} */
+const withTags = (length) => ({
+  state,
+  indexes,
+  migrations: [(old) => ({ ...old, tags: Array.from({ length }, (_, at) => at) })],
+});
+/** @type {(old: any) => unknown} */
+const shout = (old) => ({ ...old, owner: old.owner.toUpperCase() });
 
 /** @type {Record<string, Release>} */
 const releases = {
   plain: { state },
   indexed: { state, indexes },
   trimmed: { state, indexes, migrations: [(old) => ({ ...old, note: old.note.trim() })] },
-  shouting: { state, indexes, migrations: [(old) => ({ ...old, owner: old.owner.toUpperCase() })] },
+  shouting: { state, indexes, migrations: [shout] },
+  deleted: { state, migrations: [shout] },
+  oneTag: withTags(1),
+  manyTags: withTags(150_000),
   low: withPriority('low'),
   high: withPriority('high'),
   ada: withLead('ada'),

@@ -1,8 +1,8 @@
 // @module-tag slow
 /**
  * An answer equals a scan at one moment, or it is an error: through calls, timers, messages, removals, migrations, new and
- * changed indexes, two releases side by side, rollbacks, fail-overs and snapshots. A seed also chooses the way to run.
- * `SEEDS=1-100` in the environment runs these seeds.
+ * changed indexes, indexes that are deleted and declared again, two releases side by side, rollbacks, fail-overs and
+ * snapshots. A seed also chooses the way to run. `SEEDS=1-100` in the environment runs these seeds.
  */
 import { expect, test } from 'vitest';
 import { oneInCi } from '../../../../../core/test/ci-sample.ts';
@@ -19,7 +19,7 @@ test.each(seeds)('each answer equals a scan, and each live query catches up, see
 test.each(Object.entries(plantedFaults))('the model fails when %s', async (_, { plant, finding }) => {
   using _fault = plant();
   const playAll = async (): Promise<void> => {
-    for (const at of range(48)) await play(at + 1);
+    for (const at of range(96)) await play(at + 1);
   };
   const report = await playAll().catch((error: Error) => error.message.split('\n')[0]);
   expect(report ?? 'it has found nothing').toMatch(finding);

@@ -14,10 +14,10 @@ import { groupOf } from '../deploys.ts';
 import { patient } from '../desk.ts';
 import { AppProcess } from './app-process.ts';
 import { drawCall, drawFields, drawQuestion, ids } from './draws.ts';
-import { releases } from './releases.ts';
+import { deletingRelease } from './releases.ts';
 import { Timeline } from './timeline.ts';
 
-const [rounds, callers, stepsOfCaller] = [3, 3, 10];
+const [callers, stepsOfCaller] = [3, 10];
 /** A query that waits is repeated after some seconds anyway, which would hide that nothing has woken it. */
 const catchUpMsMax = 1_000;
 const twoOnEtcd: Way = ['a', 'b'].map((name) => [name, (ways.etcd[0] as Way[number])[1]]);
@@ -28,6 +28,7 @@ class Play {
   readonly #timeline: Timeline;
   readonly #way: Way;
   readonly #mayBreak: boolean;
+  readonly #declaresAgain: boolean;
   /** All that have run. */
   readonly #all: AppProcess[] = [];
   readonly #current: AppProcess[] = [];
@@ -40,6 +41,7 @@ class Play {
     this.#way = way;
     world.describe = () => Array.from(this.#waits, ({ what }) => what).join(', ');
     this.#mayBreak = world.random.chance(0.25);
+    this.#declaresAgain = world.random.chance(0.3);
   }
 
   async run(): Promise<void> {
@@ -50,8 +52,16 @@ class Play {
     await Promise.all(
       ids.map((id) => opened?.tickets.at(id, patient).set(drawFields(random, release, this.#mayBreak))),
     );
-    for (const round of range(rounds)) {
-      const disturbing = round === 0 ? this.#deploy(1 + random.below(4)) : this.#disturb();
+    const disturb = () => this.#disturb();
+    const rounds = [
+      () => this.#deploy(1 + random.below(4)),
+      ...(this.#declaresAgain
+        ? [() => this.#deploy(deletingRelease, this.#way.length), () => this.#deploy(deletingRelease + 1)]
+        : [disturb]),
+      disturb,
+    ];
+    for (const round of rounds) {
+      const disturbing = round();
       await Promise.all([disturbing, ...range(callers).map(() => this.#call(disturbing))]);
       await this.#calmDown();
     }
@@ -77,11 +87,12 @@ class Play {
   }
 
   /** It may replace only some processes, so that two releases run side by side. */
-  async #deploy(release: number): Promise<void> {
+  async #deploy(release: number, processes?: number): Promise<void> {
     const { random } = this.#world;
     this.#release = release;
     const first = random.below(this.#way.length);
-    for (const step of range(1 + random.below(this.#way.length))) await this.#restart(first + step);
+    for (const step of range(processes ?? 1 + random.below(this.#way.length)))
+      await this.#restart(first + step);
   }
 
   async #restart(place: number): Promise<void> {
@@ -101,7 +112,10 @@ class Play {
     const at = random.below(this.#way.length);
     const { process, opened } = this.#current[at] as AppProcess;
     const step = oneOf(random, [1, 1, 1, 2, -1, -1, -2]);
-    const deploy = () => this.#deploy(Math.abs(this.#release + step) % releases.length);
+    const next = this.#declaresAgain
+      ? deletingRelease + random.below(2)
+      : Math.abs(this.#release + step) % deletingRelease;
+    const deploy = () => this.#deploy(next);
     const rescan = async (): Promise<void> =>
       void (opened && (await reindex(await groupOf(opened.cluster), patient)));
     await world.sleep(random.below(20));
@@ -142,7 +156,10 @@ class Play {
       else {
         const fields = drawFields(random, app.release, this.#mayBreak);
         // The timeline shows whether it has counted.
-        const call = drawCall(random, app.opened.tickets, fields).catch(() => undefined);
+        const call = drawCall(random, app.opened.tickets, fields).catch(({ message }: Error) => {
+          if (message.includes('changes a field of the index'))
+            world.violated(`a call has failed: ${message}`);
+        });
         await this.#during(`a call of ${app.process.name}`, Promise.race([call, app.killed]));
       }
     }

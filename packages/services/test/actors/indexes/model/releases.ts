@@ -1,4 +1,4 @@
-/** The releases of the model's app. Any of them can follow any other, or run beside it. */
+/** The releases of the model's app. */
 import { defineDurableActor } from '../../../../src/index.ts';
 import { methods, timers } from '../tickets.mjs';
 
@@ -16,6 +16,7 @@ const third = { ...second, team: '' };
 /** It throws for a note of null, which makes that actor a broken one. */
 const trimNote = (old: State): State => ({ ...old, note: (old['note'] as string).trim() });
 const addTeam = (old: State): State => ({ ...old, team: old['owner'] === 'ada' ? 'red' : 'blue' });
+const renameOwner = (old: State): State => ({ ...old, owner: old['owner'] === 'ada' ? 'bo' : old['owner'] });
 const [byOwner, byTag] = [
   ['owner', 'rank'],
   ['tags', 'rank'],
@@ -32,7 +33,19 @@ export const releases: readonly Release[] = [
     indexes: { byOwner: ['owner', 'tags', 'rank'], byTag, byTeam: ['team', 'rank'] },
   },
   { state: third, migrations: [trimNote, addTeam], indexes: {} },
+  { state: third, migrations: [trimNote, addTeam, renameOwner], indexes: { byTag } },
+  {
+    state: third,
+    migrations: [trimNote, addTeam, renameOwner],
+    indexes: { byOwner, byTag, byOwnerAndTag: ['owner', 'tags', 'rank'] },
+  },
 ];
+
+/**
+ * This release deletes the indexes of a field and migrates it, and the next declares them again. Any of the earlier ones can
+ * follow any other, or run beside it, and so can these two.
+ */
+export const deletingRelease = 6;
 
 export const definitions = releases.map((release) =>
   defineDurableActor({ ...release, methods, timers } as never),

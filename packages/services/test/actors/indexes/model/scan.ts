@@ -43,7 +43,7 @@ export function scan(
   const entries: [Key, Answer['actors'][number]][] = [];
   for (const [id, stored] of actors) {
     const state = migrated(stored, release);
-    if (state === 'unreadable' && index === 'byTeam') return undefined;
+    if (isBroken(stored) && index === 'byTeam') return undefined;
     const values = state === 'unreadable' ? { ...release.state, ...stored.state } : state;
     let keys: Key[] = [[]];
     for (const field of release.indexes[index] ?? [])
