@@ -15,7 +15,7 @@ async function filled(place, release, actors) {
   return app;
 }
 
-/** In rows, the actors beyond the first thousand are copies of those. */
+/** In rows, the actors beyond the first thousand are copies of those, each with a rank of its own. */
 async function fillWithoutIndex(place, storage, actors) {
   const app = await filled(place, 'plain', storage === 'log' ? actors : few);
   await app.ask('stop');
@@ -24,8 +24,11 @@ async function fillWithoutIndex(place, storage, actors) {
   const session = new pg.Client(place.url);
   await session.connect();
   try {
+    // In MessagePack, 0xce begins a number of four bytes.
+    const state = `substr(state, 1, position('rank' IN state) + 3) || decode('ce', 'hex')
+      || int4send(floor(random() * 1e9)::int) || substr(state, position('note' IN state) - 1)`;
     await session.query(`INSERT INTO quorate.actor_states SELECT version, tag, revision, kind, migrations,
-      convert_to('t' || g * ${few} + substr(convert_from(id, 'UTF8'), 2)::int, 'UTF8'), timers, state
+      convert_to('t' || g * ${few} + substr(convert_from(id, 'UTF8'), 2)::int, 'UTF8'), timers, ${state}
       FROM generate_series(1, ${actors / few - 1}) g, quorate.actor_states WHERE substr(id, 1, 1) = 't'`);
   } finally {
     await session.end();
