@@ -7,6 +7,7 @@ import { drizzle } from 'drizzle-orm/sqlite-proxy';
 import * as kysely from 'kysely';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Pages } from '../../../consensus/src/state/pages/pages.ts';
+import { DatabaseGroup } from '../../../sql/src/database-group.ts';
 import { Draft } from '../../../sql/src/transactions/draft.ts';
 import { WriteTicket } from '../../../sql/src/transactions/write-ticket.ts';
 import { WriterQueue } from '../../../sql/src/transactions/writer-queue.ts';
@@ -292,6 +293,26 @@ describe.each(['machines', 'etcd', 'PostgreSQL'] as const)(
       }),
     );
   },
+);
+
+test(
+  'a transaction does not get an answer that was delayed until another had written',
+  play('machines', async (other, shop) => {
+    const holder = await shop.besideDraft();
+    const transaction = holder.db.transaction(async (tx) => {
+      await valuesIn(tx);
+      const spy = vi.spyOn(DatabaseGroup.prototype, 'query');
+      spy.mockImplementationOnce(async function (this: DatabaseGroup, ...given) {
+        spy.mockRestore();
+        const answer = await this.query(...given);
+        shop.cutOff(holder, 12_000);
+        await other.db.run(insert, ['other'], patient);
+        return answer;
+      });
+      await valuesIn(tx);
+    });
+    await expect(transaction).rejects.toThrow('has lost its turn');
+  }),
 );
 
 test(
