@@ -54,7 +54,12 @@ export function valuesInMachine(text: string, given: readonly unknown[], terms: 
     given.length === 1 &&
     typeof given[0] === 'object' &&
     (revisesSql(terms.level) || terms.position < 0 || (terms.position === 0 && terms.timeMs === 0));
-  return (mayBeNamed && valuesByName(text, given[0])) || given.map(checkedValue);
+  return mayBeNamed ? valuesOfQuery(text, given) : given.map(checkedValue);
+}
+
+/** One object holds the values by name. @throws SqlError */
+export function valuesOfQuery(text: string, given: readonly unknown[]): SqlValue[] {
+  return (given.length === 1 && valuesByName(text, given[0])) || given.map(checkedValue);
 }
 
 /** A client gets the same error as if the replicas had rejected the values. */

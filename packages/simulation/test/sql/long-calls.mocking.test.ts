@@ -30,7 +30,7 @@ const ways: Record<string, (readonly [string, ClusterOptions])[]> = {
   etcd: ['a', 'b'].map((name) => [name, { storage: { etcd } }]),
 };
 
-const numbers = (count: number | '?') =>
+const numbers = (count: number | string) =>
   `with recursive n(x) as (select 1 union all select x + 1 from n limit ${count})`;
 /** It is true, and outgrows a first attempt. */
 const slowly = `(${numbers(100_000)} select count(*) from n)`;
@@ -178,6 +178,17 @@ test('after a long read, one call of its text goes to a side thread without a fi
     expect(await count(long + 1)).toEqual({ near: 0, aside: 1 });
     expect(await count(1, 2, 3)).toEqual({ near: 2, aside: 1 });
     expect(await count(1)).toEqual({ near: 1, aside: 0 });
+  }));
+
+test('a call that skips its attempt takes and rejects the same values as any other', () =>
+  play('memory', async ({ db }) => {
+    const text = `${numbers(':count')} select count(*) count from n`;
+    const outcomeOf = (value: unknown) => db.query(text, [value as number]).catch((error: unknown) => error);
+    for (const value of [{ count: 3 }, { other: 3 }, new Date(0)]) {
+      const near = await outcomeOf(value);
+      expect(await outcomeOf({ count: long })).toEqual([{ count: long }]);
+      expect(await outcomeOf(value)).toEqual(near);
+    }
   }));
 
 test('a short call of a text that was long does not wait for a side thread', () =>

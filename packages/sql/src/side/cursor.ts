@@ -9,9 +9,10 @@ import type { Fetch, SideHost } from '@quorate/consensus/state/pages/side-host';
 import { messageOf, type Timer } from '@quorate/core';
 import { SqlError } from '../engine/sql-error.ts';
 import { firstAttemptOf, outgrown } from '../engine/transaction.ts';
-import { checkedValue, type SqlStatement } from '../engine/values.ts';
+import type { SqlStatement, SqlValue } from '../engine/values.ts';
+import { valuesOfQuery } from '../named-values.ts';
 import type { SqlState } from '../sql-state.ts';
-import type { Failure } from './failure.ts';
+import { errorOf, type Failure } from './failure.ts';
 import type { LongTexts } from './long-texts.ts';
 import {
   type CursorName,
@@ -53,12 +54,21 @@ export function answerOrOpen(
   const timeMs = Math.max(pages.marks.timeMs, clock.wallMs());
   const read = {
     text,
-    values: given.slice(1).map(checkedValue),
+    values: valuesOf(text, given.slice(1)),
     timeMs,
     level: pages.marks.level,
     seed: [timeMs, platformOf(clock).randomSeed()],
   };
   return new Cursor(home.side, kind, read, pages.image(), longTexts).name;
+}
+
+/** If the attempt was skipped, nothing has checked the values yet. */
+function valuesOf(text: string, given: readonly unknown[]): SqlValue[] {
+  try {
+    return valuesOfQuery(text, given);
+  } catch (error) {
+    throw error instanceof SqlError ? errorOf(error) : error;
+  }
 }
 
 export class Cursor {
