@@ -10,7 +10,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   web: ['core', 'storage', 'consensus', 'cluster', 'services'],
   simulation: ['core', 'storage', 'consensus', 'cluster'],
   cli: ['core', 'storage', 'consensus', 'cluster', 'sql', 'services', 'web', 'simulation'],
-  bench: ['core', 'storage', 'consensus', 'cluster', 'sql', 'services', 'simulation', 'cli'],
+  bench: ['core', 'storage', 'consensus', 'cluster', 'sql', 'services', 'web', 'simulation', 'cli'],
 };
 
 /** The layers inside one package. */

@@ -50,10 +50,11 @@ type Row = CostRow & Counted;
 const attemptsMax = 3;
 
 const notes = `
-Each operation runs on a new three-node cluster, in waves of 1 or 256. Calls of
-JavaScript functions and bytes allocated on the heaps are summed over all
-threads, minus what the cluster does at rest. Unlike times, they hardly depend
-on how busy the machine is. They do not show native work or waiting.
+Each operation runs on a new cluster, in waves of 1 or 256. The cluster has one
+node for a workflow, an HTTP call and a query of actors, and otherwise three.
+Calls of JavaScript functions and bytes allocated on the heaps are summed over
+all threads, minus what the cluster does at rest. Unlike times, they hardly
+depend on how busy the machine is. They do not show native work or waiting.
 
 Without --operation, it also counts the code that a shopping cart on durable
 actors loads in all its threads until its first write.
@@ -69,7 +70,7 @@ Examples:
 
 export const costCommand = defineMeasurement({
   name: 'cost',
-  description: 'Count the function calls and allocated bytes of commands, keys, locks and SQL.',
+  description: 'Count the function calls and allocated bytes of each kind of operation.',
   notes,
   options: [
     comparedAlgorithmsOption(),

@@ -4,6 +4,7 @@ import { invariant } from '@quorate/core';
 import { Kv, Locks } from '@quorate/services';
 import { Database } from '@quorate/sql';
 import { preparedTexts } from '../../measurement/load/register-command.ts';
+import { httpCall, onRuns, onTickets, query, workflow } from './app-operations.ts';
 
 /** @param at its position in the wave */
 type Call = (at: number) => Promise<unknown>;
@@ -13,6 +14,8 @@ export interface Operation {
   readonly waveSize: number;
   readonly waves: number;
   readonly snapshotEveryBytes?: number;
+  readonly nodes?: number;
+  readonly stateMachines?: Readonly<Record<string, URL>>;
 }
 
 const single = { waveSize: 1, waves: 256 };
@@ -36,6 +39,9 @@ export const operations = {
   'sql-run-256': { ...batched, prepare: sqlRun },
   'sql-query-1': { ...single, waves: 2_048, prepare: sqlQuery },
   'sql-query-256': { ...batched, prepare: sqlQuery },
+  'workflow-1': { ...single, ...onRuns, waves: 128, prepare: workflow },
+  'http-call-1': { ...single, ...onTickets, prepare: httpCall },
+  'actor-query-1': { ...single, ...onTickets, waves: 512, prepare: query },
 } satisfies Record<string, Operation>;
 
 export type OperationName = keyof typeof operations;

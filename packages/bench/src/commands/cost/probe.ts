@@ -4,7 +4,7 @@ import { GCProfiler, getHeapStatistics } from 'node:v8';
 import { BroadcastChannel, isMainThread } from 'node:worker_threads';
 import type { ThreadCounts } from './counts.ts';
 
-export const channels = { request: 'cost-request', report: 'cost-report' };
+export const channels = { request: 'cost-request', report: 'cost-report', start: 'cost-start' };
 
 // Otherwise the slow code of this process would cause early snapshots, which `put-snapshots` counts separately.
 Reflect.set(globalThis, Symbol.for('quorate.countsCost'), true);
@@ -41,12 +41,15 @@ export function takeCounts(report: (counts: ThreadCounts) => void): void {
   usedBefore = getHeapStatistics().used_heap_size;
 }
 
+export function broadcast(name: string, message: unknown): void {
+  const channel = new BroadcastChannel(name);
+  channel.postMessage(message);
+  channel.close();
+}
+
 // Reports have a channel of their own, since a thread that received those of the others would count their bytes.
 if (!isMainThread) {
   new BroadcastChannel(channels.request).unref().onmessage = () =>
-    takeCounts((counts) => {
-      const channel = new BroadcastChannel(channels.report);
-      channel.postMessage(counts);
-      channel.close();
-    });
+    takeCounts((counts) => broadcast(channels.report, counts));
+  broadcast(channels.start, null);
 }
