@@ -102,7 +102,8 @@ function checkValue(value: unknown, depth: number): void {
   if (typeof value !== 'object' || value === null) return;
   if (depth === depthMax) throw malformed(`The input is nested more than ${depthMax} levels deep.`);
   if (Object.hasOwn(value, '__proto__')) throw malformed('A field is named __proto__.');
-  for (const part of Array.isArray(value) ? value : Object.entries(value).flat()) checkValue(part, depth + 1);
+  if (!Array.isArray(value)) for (const name of Object.keys(value)) checkValue(name, depth + 1);
+  for (const part of Array.isArray(value) ? value : Object.values(value)) checkValue(part, depth + 1);
 }
 
 /** @returns the output of the schema as the only argument, or no argument for `true` */
