@@ -321,6 +321,23 @@ describe('the rights to a run follow from its input', () => {
     expect(await other.next()).toMatchObject({ event: 'problem', problem: { status: 403 } });
   });
 
+  test('a run comes with its input without a read of its history, and a wrapper of the workflow shows the same', async () => {
+    await post('report/read/start', 5);
+    await reports.at('read').cancel();
+    await reports.at('read').result().catch(String);
+    const history = vi.spyOn(reports, 'history');
+    const expected = [200, { status: 'cancelled', cents: 5 }];
+    expect(await get('report/read')).toEqual(expected);
+    expect(history).not.toHaveBeenCalled();
+    const report = new Proxy(reports, { get: (target, name) => Reflect.get(target, name)?.bind(target) });
+    const wrapped = exposeApp({ ...app, workflows: { report } });
+    expect([await wrapped.get('report/read'), await wrapped.get('report/none')]).toEqual([
+      expected,
+      [200, null],
+    ]);
+    history.mockRestore();
+  });
+
   test('a call for an unused id does not reach a run that starts while it is checked', async () => {
     const racing = exposeApp(app, { allow: ({ id }) => post(`report/${id}/start`, 5).then(() => true) });
     expect(await racing.post('report/raced/approve', true, bob)).toMatchObject(problem(404, 'ERR_NOT_FOUND'));
