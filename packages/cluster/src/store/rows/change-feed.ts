@@ -79,9 +79,10 @@ export class ChangeFeed {
       if (this.#byHash.size === 0) break;
       if (clock.nowMs() >= this.#compareAtMs) this.compareAll();
       const [before, hasNewWatches] = [this.#cursors, this.#uncompared.size > 0];
-      const hasNews = (): boolean => link.counts.some(([writer, number]) => number > (before[writer] ?? 0));
-      // Every answer brings the counts, so a recent one without news saves this statement.
-      if (hasNewWatches || hasNews() || clock.nowMs() - link.answeredAtMs >= 0.8 * waitMs)
+      const hasNews = (except?: string): boolean =>
+        link.counts.some(([writer, number]) => writer !== except && number > (before[writer] ?? 0));
+      // Every answer brings the counts, so a recent one without news of other writers saves this statement.
+      if (hasNewWatches || hasNews(link.writer) || clock.nowMs() - link.answeredAtMs >= 0.8 * waitMs)
         await this.#look().catch(() => pause(clock, pauseMs.max, ended));
       if (hasNewWatches) waitMs = pauseMs.min;
       else if (hasNews()) waitMs = Math.min(waitMs, pauseMs.busy);

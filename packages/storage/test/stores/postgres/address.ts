@@ -17,6 +17,8 @@ export interface Address extends Disposable {
   holdAnswerTo(text: string): Promise<() => void>;
   /** Holds back the server's answers once so many bytes have passed. It then resolves with the function that ends that. */
   holdAfter(bytes: number): Promise<() => void>;
+  /** How many packets with this text the clients have sent during the work. */
+  countSent(text: string, work: () => Promise<unknown>): Promise<number>;
 }
 
 /** It is closed after the test. */
@@ -32,6 +34,7 @@ export async function openAddress(first: Target, delayMs = 0): Promise<Address> 
   let awaited: { readonly text: string; act(near: Socket, far: Socket): void } | undefined;
   const sockets = new Set<Socket>();
   let onAnswer = (_near: Socket, _bytes: number): void => undefined;
+  let onSent = (_chunk: Buffer): void => undefined;
   const server = createServer({ noDelay: true }, (near) => {
     if (target === undefined) return void near.destroy();
     const far = connect({ port: target.port, host: '127.0.0.1', noDelay: true });
@@ -45,6 +48,7 @@ export async function openAddress(first: Target, delayMs = 0): Promise<Address> 
     }
     near.on('data', (chunk) => {
       far.write(chunk);
+      onSent(chunk);
       if (awaited === undefined || !chunk.includes(awaited.text)) return;
       awaited.act(near, far);
       awaited = undefined;
@@ -75,6 +79,14 @@ export async function openAddress(first: Target, delayMs = 0): Promise<Address> 
     port: (server.address() as AddressInfo).port,
     leadTo,
     holdAfter,
+    async countSent(text, work) {
+      let count = 0;
+      onSent = (chunk) => {
+        if (chunk.includes(text)) count++;
+      };
+      await work();
+      return count;
+    },
     leadNewTo(next) {
       target = next;
     },
