@@ -5,6 +5,7 @@ import type { GroupSource } from '@quorate/cluster/groups/group-source';
 import { CodedError, messageOf } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { Call } from './call.ts';
+import type { Lifetime } from './lifetime.ts';
 import { repeat } from './repeat.ts';
 
 /** How long a controller has to start the work before an open service does it instead. */
@@ -61,14 +62,11 @@ export class TunedWork<Settings extends Record<string, number>> {
    * a wrapper of the cluster, so that service does the work itself while it is open. With addresses it never does,
    * because the controller may be in another process.
    */
-  async standIn(
-    cluster: Pick<GroupSource, 'clock' | 'stopped'>,
-    signal: AbortSignal,
-    work: (settings: Settings, call: Call) => Promise<void>,
-  ): Promise<void> {
-    const { clock } = cluster;
-    if (this.#calls.size > 0 || environmentOf(cluster).hasRemoteMembers) return;
-    await pause(clock, controllerStartsMs, signal);
-    if (this.#calls.size === 0) await this.run(cluster, signal, work);
+  async standIn(lifetime: Lifetime, work: (settings: Settings, call: Call) => Promise<void>): Promise<void> {
+    const { group } = lifetime;
+    if (this.#calls.size > 0 || environmentOf(group).hasRemoteMembers) return;
+    using call = lifetime.call({});
+    await pause(group.clock, controllerStartsMs, call.signal);
+    if (this.#calls.size === 0) await this.run(group, call.signal, work);
   }
 }
