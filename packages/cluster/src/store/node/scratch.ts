@@ -93,6 +93,10 @@ export class GroupScratch implements Scratch, UnsavedGroup {
     this.#folder.isScratch = true;
   }
 
+  get isUsable(): boolean {
+    return this.#disk.isUsable();
+  }
+
   get canSave(): boolean {
     const pages = this.#pages;
     return this.#spilling === undefined && pages?.isClosed === false && this.#takes(pages.unmergedBytes);

@@ -47,7 +47,14 @@ export interface MemoryGateParts {
   readonly memory?: MemoryRoom | undefined;
   readonly state: Pick<
     ReplicatedState,
-    'epoch' | 'hasMemoryGuard' | 'addsData' | 'medium' | 'effects' | 'freeBytes'
+    | 'epoch'
+    | 'hasMemoryGuard'
+    | 'addsData'
+    | 'medium'
+    | 'isInMemory'
+    | 'effects'
+    | 'freeBytes'
+    | 'bytesChangedBy'
   >;
   readonly clients: Waiting;
 }
@@ -56,7 +63,6 @@ export interface MemoryGateParts {
 const expansion = 2;
 /** A state machine without `addsData` is assumed to delete with batches of at most this size. */
 const deletionBytesMax = 4_096;
-const fullCodes = { memory: 'ERR_OVERLOADED', disk: 'ERR_DISK_FULL' } as const;
 
 /**
  * Whether the payload, whose client is already among the waiting ones, may be proposed. If not, the client has been told.
@@ -87,17 +93,21 @@ export function fitsInMemory(
   if (known !== undefined && fitsIntoFreePages(shortage, state.freeBytes / clients.size, known.size))
     return true;
   const batch = decodePayload(payload);
+  const commands = batch.type === 'batch' ? batch.commands : [];
   const hasReserve = shortage?.hasReserve === true;
-  const adding =
-    known?.adding ??
-    (batch.type === 'batch' ? batch.commands.map((command) => state.addsData(command, hasReserve)) : []);
+  const adding = known?.adding ?? commands.map((command) => state.addsData(command, hasReserve));
   if (!adding.includes(true)) return true;
+  if (known === undefined && shortage?.resource !== 'quota' && state.freeBytes > 0) {
+    // A short statement of SQL can generate much data, which only a trial shows.
+    const size = { bytes: state.bytesChangedBy(commands), rows: 0 };
+    if (fitsIntoFreePages(shortage, state.freeBytes / clients.size, size)) return true;
+  }
   const description =
     shortage?.description ?? 'the leader is close to its limit. Delete data, or give it more memory';
   if (shortage?.isConfirmed === true && memory.rechecks?.() !== true)
     reject(
       requester,
-      fullCodes[state.medium],
+      codeOf(shortage, state),
       shortageMessage(description, adding.includes(false), shortage.resource),
     );
   else askToRetry(requester, 'ERR_OVERLOADED', shortageMessage(description, false), undefined);
@@ -110,18 +120,22 @@ export function requireMemoryFor({ memory, state }: MemoryGateParts, size: Effec
   if (shortage?.isConfirmed !== true || !isLimitedBy(shortage, state)) return;
   if (fitsIntoFreePages(shortage, state.freeBytes, size) || memory?.rechecks?.() === true) return;
   throw new CodedError(
-    fullCodes[state.medium],
+    codeOf(shortage, state),
     shortageMessage(shortage.description, false, shortage.resource),
     {},
   );
 }
 
-/** Deletions do not shrink a database, so they could not end a shortage of memory. */
-function isLimitedBy(shortage: LocalShortage | undefined, { medium }: MemoryGateParts['state']): boolean {
-  return medium === 'memory' || shortage?.resource === 'quota';
+/** Data on a disk takes no memory, so rejecting it could not end such a shortage. */
+function isLimitedBy(shortage: LocalShortage | undefined, { isInMemory }: MemoryGateParts['state']): boolean {
+  return isInMemory || shortage?.resource === 'quota';
 }
 
-/** Pages in memory or on etcd are never given back, so deleting actors helps only if their pages may be used again. */
+function codeOf({ resource }: LocalShortage, { medium }: MemoryGateParts['state']) {
+  return resource === 'quota' && medium === 'disk' ? 'ERR_DISK_FULL' : 'ERR_OVERLOADED';
+}
+
+/** Pages in memory or on etcd are never given back, so deleting actors or rows helps only if their pages may be used again. */
 function fitsIntoFreePages(
   shortage: LocalShortage | undefined,
   freeBytes: number,

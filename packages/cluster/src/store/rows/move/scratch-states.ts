@@ -54,6 +54,7 @@ export class ScratchStates implements Disposable {
     const files = this.#disk && new GroupScratch(this.#disk);
     if (files !== undefined) this.#scratches.push(files);
     const scratch: PageScratch = {
+      isUsable: files !== undefined,
       review: async (changed) => {
         await files?.review(changed);
         if (this.#refusal === undefined || pages.unsavedBytes <= unsavedMax * cache.bytes) return;
