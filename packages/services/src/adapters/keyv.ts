@@ -4,6 +4,7 @@ import { checkNames } from '@quorate/core/internal';
 import { checkName, invalid } from '../format/limits.ts';
 import type { Kv } from '../kv/kv.ts';
 import { expiringIn } from './expiry.ts';
+import { withKv } from './kv-source.ts';
 
 /** The options of a {@link KeyvStore}. */
 export interface KeyvStoreOptions {
@@ -22,13 +23,14 @@ export interface KeyvStoreOptions {
 export class KeyvStore extends EventEmitter {
   /** Keyv 5 offers `iterator()` only for dialects that it knows, and that of etcd is the closest. */
   readonly opts = { dialect: 'etcd' };
-  readonly #kv: Kv;
+  readonly #kv: Kv | (() => Kv | Promise<Kv>);
   readonly #prefix: string;
   #namespace: string | undefined;
   /** Keyv does not tell `clear` its namespace, so the store cannot know which of several is meant. */
   #isShared = false;
 
-  constructor(kv: Kv, options: KeyvStoreOptions = {}) {
+  /** @param kv an open `Kv`, or a function that returns the current one, which is called for each operation */
+  constructor(kv: Kv | (() => Kv | Promise<Kv>), options: KeyvStoreOptions = {}) {
     super();
     checkNames(options, ['prefix']);
     const { prefix = 'keyv/' } = options;
@@ -49,17 +51,17 @@ export class KeyvStore extends EventEmitter {
 
   /** Returns the value, or `undefined` if the key does not exist. */
   async get<Value>(key: string): Promise<Value | undefined> {
-    return (await this.#kv.get<Value>(this.#prefix + key))?.value;
+    return (await withKv(this.#kv, (kv) => kv.get<Value>(this.#prefix + key)))?.value;
   }
 
   /** Stores the value. Without `ttlMs`, or with 0, it does not expire. */
   async set(key: string, value: unknown, ttlMs?: number): Promise<void> {
-    await this.#kv.put(this.#prefix + key, value, expiringIn(ttlMs || undefined));
+    await withKv(this.#kv, (kv) => kv.put(this.#prefix + key, value, expiringIn(ttlMs || undefined)));
   }
 
   /** Returns whether the key existed. */
   async delete(key: string): Promise<boolean> {
-    return this.#kv.delete(this.#prefix + key);
+    return withKv(this.#kv, (kv) => kv.delete(this.#prefix + key));
   }
 
   /**
@@ -74,13 +76,14 @@ export class KeyvStore extends EventEmitter {
         'a KeyvStore of its own for each Keyv, which gets its namespace in the constructor',
         'this KeyvStore has had two namespaces, so clear() could delete the keys of the wrong one',
       );
-    await this.#kv.deletePrefix(this.#prefixOf(this.namespace));
+    const prefix = this.#prefixOf(this.namespace);
+    await withKv(this.#kv, (kv) => kv.deletePrefix(prefix));
   }
 
   /** Yields the keys of the namespace with their values. */
   async *iterator<Value>(namespace?: string): AsyncGenerator<[string, Awaited<Value>], void> {
-    for await (const { key, value } of this.#kv.list<Awaited<Value>>(this.#prefixOf(namespace)))
-      yield [key.slice(this.#prefix.length), value];
+    const entries = await withKv(this.#kv, (kv) => kv.list<Awaited<Value>>(this.#prefixOf(namespace)));
+    for await (const { key, value } of entries) yield [key.slice(this.#prefix.length), value];
   }
 
   #prefixOf(namespace: string | undefined): string {

@@ -67,6 +67,19 @@ test('a store that two namespaces share serves both, and refuses to clear', asyn
   expect([await users.get('1'), await carts.get('1')]).toEqual(['ann', 'milk']);
 });
 
+test('adapters that get a function follow it to the Kv that has replaced a stopped one', async () => {
+  let current = await Kv.open(cluster);
+  const openKv = async () => current;
+  const cache = new Keyv({ store: new KeyvStore(openKv) });
+  const sessions = fastifySessionStore(openKv, { prefix: 'reloaded/' });
+  await cache.set('reloaded', 1);
+  await promisify(sessions.set)('ann', {});
+  await current.close();
+  current = await Kv.open(cluster);
+  expect([await cache.get('reloaded'), await promisify(sessions.get)('ann')]).toEqual([1, {}]);
+  await cache.delete('reloaded');
+});
+
 /** Returns a function that requests a path with the cookie that the server has set last. */
 function browserOf(origin: string): (path: string) => Promise<string> {
   let cookie = '';
