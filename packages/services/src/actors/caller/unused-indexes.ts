@@ -16,11 +16,12 @@ export const silentHours = 2;
  * Counts the hours in which this code runs without a stored index, and drops that after a week. Code that has the index
  * resets the count. No time passes while the app is stopped, so a restored backup keeps its indexes.
  *
+ * @param declared the identities of this code's indexes
  * @param migrations how many this code has
  */
 export async function dropUnusedIndexes(
   group: ActorGroup,
-  isDeclared: (identity: Bytes) => boolean,
+  declared: ReadonlySet<Bytes>,
   migrations: number,
   retrying: Retrying,
 ): Promise<void> {
@@ -28,12 +29,13 @@ export async function dropUnusedIndexes(
   const options = { signal, timeoutMs: 30_000 };
   const settleUnused = async (nextOf: (head: Head, nowMs: number) => Head | undefined): Promise<'done'> => {
     for (const identity of (await readHeads(group, options))?.keys() ?? [])
-      if (!isDeclared(identity))
+      if (!declared.has(identity))
         await settleHead(group, identity, (head) => nextOf(head, clock.wallMs()), options);
     return 'done';
   };
-  // The next release may declare the index again within minutes.
-  if (migrations > 0)
+  // The next release may declare the index again within minutes. Most definitions have never had one, so those with
+  // neither an index nor a migration save this read, and wait for their first hour.
+  if (migrations > 0 || declared.size > 0)
     await repeat(retrying, () => settleUnused((head, nowMs) => deleted(head, migrations, nowMs)));
   for (await pause(clock, hourMs, signal); !signal.aborted; await pause(clock, hourMs, signal)) {
     try {
@@ -45,14 +47,15 @@ export async function dropUnusedIndexes(
 }
 
 /**
- * Notes that the migrations of this code were free to change the fields. Code that has both the index and these migrations
- * then builds it again, so the note waits while such code may still run, as it does in the rollout of the deletion.
+ * Notes from which number of migrations on the code was free to change the fields. Code that has both the index and so many
+ * migrations builds it again. So the number is above that of any such code that may still run, as it does in the rollout of
+ * the deletion. If this code has added no migration, the note is for the next one.
  */
 function deleted(head: Head, migrations: number, nowMs: number): Head | undefined {
-  const bound = head.unusedHours < silentHours ? head.openedWith : 0;
-  if (migrations <= Math.max(head.since, bound) || isDeclaredAgain(head.deletedAt, migrations))
-    return undefined;
-  return { ...head, deletedAt: migrations, countedAtMs: nowMs };
+  const withIndex = Math.max(head.since, head.unusedHours < silentHours ? head.openedWith : 0);
+  const deletedAt = Math.max(migrations, withIndex + 1);
+  if (migrations < withIndex || isDeclaredAgain(head.deletedAt, deletedAt)) return undefined;
+  return { ...head, deletedAt, countedAtMs: nowMs };
 }
 
 function aged(head: Head, nowMs: number): Head | undefined {

@@ -5,7 +5,7 @@ import type { Clock } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { expect } from 'vitest';
 import { dropUnusedIndexes, hourMs } from '../../../src/actors/caller/unused-indexes.ts';
-import { unpackHead } from '../../../src/actors/indexes/index-head.ts';
+import { type Head, unpackHead } from '../../../src/actors/indexes/index-head.ts';
 import { readHeads, reindex } from '../../../src/actors/indexes/index-upkeep.ts';
 import { type ActorGroup, effectsVersion } from '../../../src/actors/message.ts';
 import { ActorEditor } from '../../../src/inspection/actor-editor.ts';
@@ -35,7 +35,7 @@ async function runFor(hours: number, cluster: Cluster, fromMs: number, migration
       cluster.clock.after(0, () => (passed++ < hours ? run() : ending.abort())),
   };
   const retrying = { clock: clock as Clock, signal: ending.signal, warn: expect.unreachable };
-  await dropUnusedIndexes(await groupOf(cluster), () => false, migrations, retrying);
+  await dropUnusedIndexes(await groupOf(cluster), new Set(), migrations, retrying);
 }
 
 async function headsOf(cluster: Cluster) {
@@ -43,8 +43,14 @@ async function headsOf(cluster: Cluster) {
 }
 
 /** Waits for the work that a release does in the background after `open`. */
-async function untilHeads(cluster: Cluster, field: 'openedWith' | 'deletedAt', value: number): Promise<void> {
-  for (let looks = 0; (await headsOf(cluster)).some((head) => head[field] !== value); looks++) {
+async function untilHeads(
+  cluster: Cluster,
+  field: 'openedWith' | 'deletedAt',
+  value: number,
+  name?: string,
+): Promise<void> {
+  const lags = (head: Head): boolean => head[field] !== value && head.name === (name ?? head.name);
+  for (let looks = 0; (await headsOf(cluster)).some(lags); looks++) {
     expect(looks, `${field} becomes ${value}`).toBeLessThan(1_000);
     await pause(cluster.clock, 20);
   }
@@ -166,7 +172,7 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     await store(tickets, { a: { owner: 'ada', note: ' a ' }, broken: { owner: 'bo', note: null } });
     await ofOwner(tickets, 'ada');
     await tickets.query('byTag', { prefix: [''] }, patient);
-    const heads = (await headsOf(cluster)).map((head) => ({ ...head, openedWith: 1 }));
+    const heads = (await headsOf(cluster)).map((head) => ({ ...head, openedWith: 1, deletedAt: 2 }));
     ({ tickets, cluster } = await deploy('trimmed'));
     expect((await ofOwner(tickets, 'ada')).actors).toMatchObject([{ id: 'a', state: { note: 'a' } }]);
     const [broken] = (await ofOwner(tickets, 'bo')).actors;
@@ -207,6 +213,18 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     expect(await tickets.get('c', patient)).toMatchObject({ owner: 'ADA' });
   },
 
+  async 'an index can come back together with a migration of its field'(deploy) {
+    let { tickets, cluster } = await deploy('indexed');
+    await store(tickets, { a: { owner: 'ada' }, b: { owner: 'ada' } });
+    await ofOwner(tickets, 'ada');
+    ({ cluster } = await deploy('onlyByDue'));
+    await untilHeads(cluster, 'deletedAt', 1, 'byOwner');
+    ({ tickets, cluster } = await deploy('shouting'));
+    await store(tickets, { b: {} });
+    expect(idsOf(await ofOwner(tickets, 'ADA'))).toEqual(['a', 'b']);
+    expect(await headsOf(cluster)).toContainEqual(expect.objectContaining({ name: 'byDue', round: 0 }));
+  },
+
   async 'an index that has been unused for two hours also takes the migrations that it had refused'(deploy) {
     const first = await deploy('indexed');
     await store(first.tickets, { a: { owner: 'ada' } });
@@ -229,9 +247,11 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     expect((await headsOf(later.cluster)).map(({ round }) => round)).toEqual([0, 0, 0]);
   },
 
-  async 'actors that cannot be indexed fail the query, which says how to repair them'(deploy) {
+  async 'actors that a new index cannot take fail only its queries, which say how to repair them'(deploy) {
     const broken = { owner: 'ada', note: null };
-    await store((await deploy('plain')).tickets, { a: { owner: 'ada' }, b: broken, '$(c)': broken });
+    const { tickets: first } = await deploy('onlyByDue');
+    await store(first, { a: { owner: 'ada' }, b: broken, '$(c)': broken });
+    await first.query('byDue', {}, patient);
     const { tickets, cluster } = await deploy('trimmed');
     const lacks = (id: string, word: string) =>
       expect(ofOwner(tickets, 'bo')).rejects.toMatchObject({
@@ -240,6 +260,7 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
         stack: expect.stringContaining(`quorate actors tickets ${word} --set FILE --if-revision N`),
       });
     await lacks('$(c)', 'ID');
+    expect(idsOf(await tickets.query('byDue', {}, patient))).toEqual(['$(c)', 'a', 'b']);
     await repair(cluster, '$(c)');
     await lacks('b', 'b');
     await repair(cluster, 'b', { owner: 'ada', note: '' });

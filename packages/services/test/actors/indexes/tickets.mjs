@@ -27,6 +27,7 @@ const shout = (old) => ({ ...old, owner: old.owner.toUpperCase() });
 const releases = {
   plain: { state },
   indexed: { state, indexes },
+  onlyByDue: { state, indexes: { byDue: indexes.byDue } },
   trimmed: { state, indexes, migrations: [(old) => ({ ...old, note: old.note.trim() })] },
   shouting: { state, indexes, migrations: [shout] },
   deleted: { state, migrations: [shout] },
