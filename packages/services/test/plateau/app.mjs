@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { Cluster } from '@quorate/cluster';
 import { DurableActors, Kv } from '@quorate/services';
 import { Database } from '@quorate/sql';
@@ -59,6 +60,17 @@ async function readAccounts(actors) {
   return found;
 }
 
+/** @returns the payers at whose place a query differs from a scan. No call may be under way. */
+async function misplacedPayers() {
+  const scanned = [];
+  for await (const { id, state } of payers.list('', patient)) scanned.push({ id, state });
+  scanned.sort((one, other) => one.state.cents - other.state.cents);
+  const { actors } = await payers.query('byCents', {}, patient);
+  return (actors.length > scanned.length ? actors : scanned)
+    .filter((_, at) => !isDeepStrictEqual(actors[at], scanned[at]))
+    .map(({ id }) => id);
+}
+
 const writes = {
   key: (id) => kv.put(`orders/${id}`, id, patient),
   row: (id) => db.run('insert into orders values (?)', [id], patient),
@@ -96,6 +108,7 @@ const calls = {
       rows,
       jobs,
       lostFiles,
+      misplaced: await misplacedPayers(),
       paid: await readAccounts(payers),
       received: await readAccounts(payees),
     };

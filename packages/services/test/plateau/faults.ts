@@ -147,7 +147,7 @@ async function injectFaults(
       await deployment.start(name);
     }
   };
-  await inject('Deploying a migration, one process at a time.', deploy, 'ERR_UPGRADE_PENDING');
+  await inject('Deploying a migration and an index, one process at a time.', deploy, 'ERR_UPGRADE_PENDING');
   await inject(`Killing ${servers.join(', ')} at once.`, () => crash(servers));
   for (let turn = 1; performance.now() + longestMs < faultsUntilMs; turn++) await cycle(turn, faultsUntilMs);
   return inBackup;

@@ -19,6 +19,8 @@ export interface Found {
   readonly rows: readonly number[];
   readonly jobs: readonly number[];
   readonly lostFiles: readonly string[];
+  /** The payers at whose place a query differs from a scan. */
+  readonly misplaced: readonly string[];
   readonly paid: Accounts;
   readonly received: Accounts;
 }
@@ -44,7 +46,7 @@ export class Ledger {
    * @param counts how many of the acknowledged writes must be there, and how many of the sent ones may be
    * @returns what is wrong
    */
-  audit({ keys, rows, jobs, lostFiles, paid, received }: Found, counts = this.counts): string[] {
+  audit({ keys, rows, jobs, lostFiles, misplaced, paid, received }: Found, counts = this.counts): string[] {
     const stored = { key: keys, row: rows, payment: paid.ids, job: jobs };
     const isKept = ({ keptUntilMs = Infinity }: Write): boolean => performance.now() < keptUntilMs;
     const idsOf = (writes: readonly Write[], count: number, kind: Write['kind']): number[] =>
@@ -59,6 +61,7 @@ export class Ledger {
         ...missing(`${kind}s had not been sent`, stored[kind], idsOf(this.sent, counts.sent, kind)),
       ]),
       ...missing('files are lost or damaged', lostFiles, []),
+      ...missing('payers are misplaced in their index', misplaced, []),
       ...missing('rows lack their key', rows, keys),
       ...missing('payments lack their row', paid.ids, rows),
       ...missing('payments were not received', paid.ids, received.ids),

@@ -5,8 +5,10 @@ import { Cluster } from '@quorate/cluster';
 import { DurableActors, Files, Jobs, Kv, Locks, Workflows, workflowActorUrl } from '@quorate/services';
 import { Database } from '@quorate/sql';
 import { commandKind } from '../../dist/format/message.js';
+import { passTickets } from './lists.mjs';
 import { servePages } from './pages.mjs';
 import room, { keptLines } from './room.mjs';
+import ticket from './ticket.mjs';
 import { leg, trip } from './trip.mjs';
 import visitor from './visitor.mjs';
 
@@ -20,6 +22,7 @@ export const loadOptions = {
     hosts: actor,
     guests: actor,
     rooms: new URL('./room.mjs', import.meta.url),
+    tickets: new URL('./ticket.mjs', import.meta.url),
     trips: workflowActorUrl,
     legs: workflowActorUrl,
   },
@@ -71,9 +74,10 @@ export async function openLoad(
   const files = hasFiles ? await Files.open(cluster, leased) : undefined;
   const hosts = await DurableActors.open(cluster, 'hosts', visitor, { ...patient, jobs });
   const rooms = await DurableActors.open(cluster, 'rooms', room, patient);
+  const tickets = await DurableActors.open(cluster, 'tickets', ticket, patient);
   const trips = await Workflows.open(cluster, 'trips', trip, leased);
   await Workflows.open(cluster, 'legs', leg, leased);
-  const openPage = await servePages(rooms, trips, patient);
+  const openPage = await servePages({ rooms, tickets }, trips, patient);
   const db = await Database.open(cluster, 'notes', patient);
   await db.run('create table if not exists notes (id integer primary key, note text)', [], patient);
   await db.run('create table if not exists archive (content blob)', [], patient);
@@ -172,7 +176,8 @@ export async function openLoad(
       await all(10, (at) => postTwice(`${process.pid}/${id}/${at}`));
       assert.ok((await rooms.at('lobby', patient).count()) <= keptLines);
     },
-    pages: (id) => all(3, (at) => openPage(`${process.pid}-${id}-${at}`, `${id}`)),
+    pages: (id) => all(3, (at) => openPage(`${process.pid}-${id}-${at}`, id)),
+    queries: (id) => passTickets(tickets, id, patient),
     actors: (id) => all(5, (at) => visit(`${id}/${at}`)),
     /** A later round ends each run and another removes it, so a run that a fault has lost is not started again. */
     async workflows(id) {

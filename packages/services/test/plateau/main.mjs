@@ -35,9 +35,9 @@ Ways:
   rows      the same, with the actors in rows
 
 In the first third of the last three, processes are killed, paused and left without
-descriptors, the app is deployed with a migration, and a backup is taken. At the
-end, the acknowledged writes and the restored backup are audited. A crash of a
-node, or any other error in a log, fails the run.
+descriptors, the app is deployed with a migration and an index, and a backup is
+taken. At the end, the acknowledged writes, the index and the restored backup are
+audited. A crash of a node, or any other error in a log, fails the run.
 
 Example:
   npm run soak:plateau -- --way members --minutes 3 --short`,
