@@ -31,6 +31,9 @@ export function caveatsOf(a: StoredResult, b: StoredResult, { pairs }: Pairing):
     ...(pairs.some((pair) => !pair.a.runs[0].handOverWhenSlow !== !pair.b.runs[0].handOverWhenSlow)
       ? ['a slow leader hands over on only one side; see --hand-over']
       : []),
+    ...(pairs.some((pair) => differInLease(pair.a, pair.b))
+      ? ['only one side may read from a lease, which saves a round trip; see the variant lease']
+      : []),
     ...unfinished.map(([side]) => `${side} was stopped before all its runs were done`),
     ...new Set(pairs.flatMap((pair) => sampleCaveats(pair.a.runs.length, pair.b.runs.length))),
     ...pairs.flatMap((pair) => pairCaveats(pair.a, pair.b).map((caveat) => `${pair.name}: ${caveat}`)),
@@ -43,6 +46,12 @@ export function failuresOf({ runs }: Repeats): string[] {
     ...(runs.some(({ operations }) => operations.ok === 0) ? ['a run acknowledged nothing'] : []),
     ...(runs.some(whyStoppedForGood) ? ['a run lost its quorum for good'] : []),
   ];
+}
+
+/** Up to 0.8.0, threads with `--latency` kept their lease. The earliest results do not say whether they had one. */
+function differInLease(a: Repeats, b: Repeats): boolean {
+  const leases = [a, b].map(({ runs }) => runs[0].leaseReads);
+  return leases.includes(true) && leases.includes(false);
 }
 
 function machineCaveats(a: Machine, b: Machine): string[] {

@@ -66,6 +66,7 @@ const runShape = {
   reads: figure,
   compareAndSets: figure,
   consistency: optional(text),
+  leaseReads: optional(flag),
   spread: optional(flag),
   handOverWhenSlow: optional(flag),
   spareFollowers: optional(flag),

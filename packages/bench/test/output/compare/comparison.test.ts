@@ -117,6 +117,14 @@ test('other timeouts, and a warm-up that only one side tells, are said', () => {
   );
 });
 
+test('a lease on only one side is said, unless the other side does not tell', () => {
+  const isSaid = (ofB: Partial<RunResult>) =>
+    compared(thrice({ leaseReads: true }), thrice(ofB))
+      .caveats.join()
+      .includes('lease');
+  expect([{ leaseReads: false }, { leaseReads: true }, {}].map(isSaid)).toEqual([true, false, false]);
+});
+
 test('single runs give a hint from their whole seconds, and no verdict', () => {
   const random = seededRandom(3);
   const comparison = compared(noisyRuns(1, random, normal), noisyRuns(1, random, normal, 20_000));
