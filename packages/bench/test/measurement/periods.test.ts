@@ -63,6 +63,11 @@ test.each(['write', 'read'] as const)('every output shows a fault that slows dow
   expect(chart?.lines[0]?.points).toContainEqual([0.3, 200]);
 });
 
+test('the tables name the region of each client', () => {
+  const [, ...ofClients] = latencyBreakdowns([{ ...slowRun('write'), regions: ['eu', 'us', 'us'] }]);
+  expect(ofClients.map(({ rows }) => rows.at(-1)?.part)).toEqual(['a in eu', 'a in eu, slow-disk']);
+});
+
 test('the band of a fault has the operations that were in flight when it struck, and counts the stalled ones', () => {
   const meter = afterCalm();
   meter.record('ok', 99, 100);

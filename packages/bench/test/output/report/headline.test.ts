@@ -39,6 +39,10 @@ const good: readonly Case[] = [
     'the network split, a leader froze, service was back within 250 ms, and every answer was right',
   ],
   [
+    [{ faults: [fault('region-loss', 250), fault('region-loss:of=eu', 180)] }],
+    'a region was lost twice, service was back within 250 ms, and every answer was right',
+  ],
+  [
     [{}, { faults: [] }],
     'in 2 runs a leader was killed once, service was back in 36 ms, and every answer was right',
   ],
