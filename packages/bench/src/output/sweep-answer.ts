@@ -1,6 +1,6 @@
 /** The answer of a sweep: the main figures of each algorithm against the swept option, with their spread. */
 
-import { latencyOf } from '../measurement/latencies.ts';
+import { failedMs, latencyOf } from '../measurement/latencies.ts';
 import type { RunResult } from '../measurement/result.ts';
 import { groupedBy } from '../measurement/samples.ts';
 import { showLayout } from '../measurement/settings-text.ts';
@@ -35,8 +35,13 @@ export interface SweepAnswer {
   readonly rows: readonly SweepRow[];
 }
 
+/** A cluster that never served gets no fault, and must not drop out of the median for that. */
+function outageOf({ operations, faults }: RunResult): number | undefined {
+  return operations.ok === 0 ? failedMs : outageMsOf(faults);
+}
+
 const figures: readonly SweptFigure[] = [
-  { name: 'outage', unit: 'ms', scale: 'outage', of: ({ faults }) => outageMsOf(faults), show: showOutageMs },
+  { name: 'outage', unit: 'ms', scale: 'outage', of: outageOf, show: showOutageMs },
   { name: 'false elections', unit: '', scale: 'count', of: (run) => run.falseElections, show: showCount },
   ...kinds.map(
     (kind): SweptFigure => ({

@@ -72,6 +72,14 @@ test('the chart has the medians and their ranges, and a level for an outage that
   expect(outage?.y.ticks.at(-1)?.label).toBe('endless');
 });
 
+test('a run that never served, and so got no fault, has an endless outage', () => {
+  const dead = { faults: [], operations: { ok: 0, failed: 9, unknown: 0 } };
+  const answer = sweepAnswer(runs.map((run, at) => (at === 0 || at === 4 ? { ...run, ...dead } : run)));
+  expect.assert(answer !== undefined);
+  const [outage] = sweepPanels(answer);
+  expect(outage?.lines[0]?.points.map(([, ms]) => ms)).toEqual([Number.POSITIVE_INFINITY, 540]);
+});
+
 test('a swept list gives each run its own value, and further sweeps name the lines', () => {
   const swept = (keys: string) =>
     [1, 64].map((clients) => sampleRun({ clients, swept: { clients: '1,64', keys } }));

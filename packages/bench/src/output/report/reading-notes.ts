@@ -58,7 +58,8 @@ least that fast.`,
   [
     ({ falseElections, swept }) =>
       falseElections !== undefined && (falseElections > 0 || swept !== undefined),
-    html`A <em>false election</em> is one that was won while no fault lasted and the service had recovered.`,
+    html`A <em>false election</em> is one that no fault explains. If nobody won, each longest election timeout without
+a leader counts as one.`,
   ],
   [
     ({ faults }) => faults.some(({ affected }) => affected),
