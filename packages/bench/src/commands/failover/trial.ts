@@ -6,6 +6,7 @@
  * not count: replies that the old leader had sent before the strike still arrive, and would make every failover look
  * instant. A node tells that it leads before it commits anything, so no reply of a new leader is missed.
  */
+import { transferRepeatedly } from '@quorate/cli/internal';
 import type { ClusterEvents, ClusterStatus } from '@quorate/cluster';
 import { type Clock, CodedError, invariant, type Random } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
@@ -42,7 +43,7 @@ export const failoverKinds: readonly FailoverKind[] = [
 /** It needs regions, and so is not among the kinds that run by default. */
 export const regionKind: FailoverKind = { name: 'region', measure: 'first-ack', strike: regionLoss.strike };
 
-/** Transfers leadership to a random follower, as an operator does before a restart. */
+/** Transfers leadership to a random follower, as an operator does before a restart. Failed attempts count too. */
 async function transfer({ leader, followers, random, transferLeadership }: FailoverScene): Promise<Struck> {
   const to = followers[random.below(followers.length)];
   invariant(to !== undefined, 'a cluster of two or more has a follower to transfer to');
@@ -82,7 +83,7 @@ export async function runTrial(
     const striking = kind.strike({
       faults: cluster.faults,
       regions: cluster.regions,
-      transferLeadership: (to) => group.transferLeadership(to),
+      transferLeadership: (to) => transferRepeatedly(group, to),
       leader,
       followers,
       members: loaded.members,

@@ -47,11 +47,24 @@ test('jitter and loss slow the writes, also after a fault has healed', async () 
   expect(runs.at(-1)).toMatchObject({ jitterMs: 20, loss: 0.3, verified: true });
 });
 
-test('an election timeout below the jitter causes a false election', async () => {
-  const options = '--simulated --latency 5ms --jitter 100ms --rate 2 --reads 0 --warm-up 0s --duration 15s';
-  const line = `run --algorithm raft ${options} --sweep election-timeout=50-100,400-800`;
+test('with jitter, a short timeout costs elections that nobody wins, and a long one a long outage', async () => {
+  const options = '--simulated --latency 5ms --jitter 100ms --rate 5 --reads 0 --timeout 3s --duration 8s';
+  const line = `run --algorithm raft ${options} --faults leader-kill --sweep election-timeout=25-50,400-800,1600-3200`;
   const { result } = await startBench<BenchResult>(line).ended;
-  expect(result?.runs.map(({ falseElections }) => falseElections)).toEqual([1, 0]);
+  expect(result?.runs).toMatchObject([
+    { falseElections: between(150, 230) },
+    { falseElections: 0, faults: [{ firstAckAfterMs: between(400, 1_600) }] },
+    { falseElections: 0, faults: [{ firstAckAfterMs: between(1_600, 5_000) }] },
+  ]);
+});
+
+test('a transfer that lost messages have delayed is repeated, and its trial counts', async () => {
+  const links =
+    '--round-trips east,1,60,80;west,60,1,140;europe,80,140,1 --regions east,east,west,west,europe';
+  const { failovers } = await measure<FailoverResult>(
+    `failover --algorithm multi-paxos --simulated --seed 1 ${links} --loss 0.05 --election-timeout 500-1000 --clients 1 --kind transfer --trials 15`,
+  );
+  expect(failovers.map(({ verified, trials }) => [verified, trials.length])).toEqual([[true, 15]]);
 });
 
 test.each([

@@ -1,6 +1,6 @@
 /** The actions that `--write` allows. */
 import type { Cluster } from '@quorate/cluster';
-import { hasCode, optionInvalid } from '@quorate/core';
+import { optionInvalid } from '@quorate/core';
 import { Jobs, Kv } from '@quorate/services';
 import { findRunningActors } from '@quorate/services/internal';
 import { droppedText } from '../../data/actor-text.ts';
@@ -8,11 +8,10 @@ import { openKeys } from '../../data/data-command.ts';
 import { changeJob } from '../../data/jobs.ts';
 import { changeRun, type RunChange } from '../../data/run-changes.ts';
 import { parseValue } from '../../data/typed-json.ts';
+import { transferRepeatedly } from '../../repeated-transfer.ts';
 
 /** By name. Each resolves with a sentence on its outcome. */
 export type Actions = Readonly<Record<string, (target: string, value: string) => Promise<string>>>;
-
-const transferAttemptsMax = 3;
 
 export function changesOf(cluster: Cluster): Actions {
   const limits = { timeoutMs: 10_000, signal: cluster.stopped };
@@ -39,15 +38,8 @@ export function changesOf(cluster: Cluster): Actions {
       return droppedText(inspector.name, await inspector.drop(Number(number)));
     },
     async transfer(node) {
-      // The leader gives up after one election timeout, but a slow successor may still win. A repetition finds that out.
-      for (let attempt = 1; ; attempt++) {
-        try {
-          await cluster.transferLeadership(node, limits);
-          return `Node ${node} has taken over the default group.`;
-        } catch (error) {
-          if (attempt === transferAttemptsMax || !hasCode(error, 'ERR_NO_QUORUM')) throw error;
-        }
-      }
+      await transferRepeatedly(cluster, node, limits);
+      return `Node ${node} has taken over the default group.`;
     },
   };
 }
