@@ -94,3 +94,30 @@ test('a request fails while no thread can start, and a later one runs', async ()
   await world.runFor(100);
   expect(events).toEqual(['EAGAIN', 'slow']);
 });
+
+test.for([
+  [true, ['start', 'preload', 'load']],
+  [false, ['start', 'preload', 'terminate']],
+] as const)(
+  'a thread that starts ahead stays only if a module is added (%s)',
+  async ([isAdded, expected]) => {
+    const world = new World({ seed: 1 });
+    const { clock } = world.machine('a').spawn({});
+    const events: string[] = [];
+    const pool = new HandlerPool({ clock, log: silentLog }, () => {
+      events.push('start');
+      return {
+        progress: newProgress(),
+        cores: 2,
+        isInterruptible: true,
+        post: ([type]) => events.push(type),
+        answer() {},
+        terminate: () => events.push('terminate'),
+      };
+    });
+    pool.startAhead('simulated:library');
+    if (isAdded) pool.add('simulated:module', { [handlerServerKey]: () => ({ outline: '' }) });
+    await world.runFor(6_000);
+    expect(events).toEqual(expected);
+  },
+);

@@ -14,6 +14,8 @@ export interface ServiceDefinition {
   readonly stateMachine?: string;
   /** The URL of the module by which backups and restores convert actors in rows. */
   readonly rowMover?: string;
+  /** The URL of a library with which this thread has defined handlers. A node can load it while it opens its disk. */
+  readonly handlerLibrary?: string;
   /** For an `openGroup` without `version`. An app may open a service's group too, and all handles need the same version. */
   readonly callerVersion?: number;
   readonly actor?: MemberActor;

@@ -49,6 +49,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const isRestartable = argument.directory !== undefined;
   const loader = nodeLoader(context, platform, { isOpen: () => isOpen, isRestartable });
   const handlers = new HandlerPool(context, platform.startHandlerThread);
+  if (argument.handlerLibrary !== undefined) handlers.startAhead(argument.handlerLibrary);
   const machines = new NodeMachines(argument, loader, handlers);
   const { guestSocket: path, clusterId, network } = argument;
   const guests = path === undefined ? undefined : await acceptGuests(path, clusterId, platform);

@@ -7,7 +7,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { chmod, lstat, mkdir, readdir, realpath, rm, stat } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { availableParallelism, hostname, tmpdir } from 'node:os';
 import { replaceGlobals } from '@quorate/consensus/ambient';
 import { startHandlerWorker } from '@quorate/consensus/handlers/handler-worker';
 import type { SimulationHooks } from '@quorate/consensus/replica/simulation-hooks';
@@ -82,6 +82,9 @@ export interface Platform extends ThreadPlatform, SimulationHooks {
   /** Describes a lack of file descriptors or threads. A simulation has none. */
   readonly shortage?: typeof describeShortage;
 
+  /** How many threads can run at once. A simulation lacks this, because starting a thread ahead gains nothing there. */
+  readonly cores?: number;
+
   // The remaining members are for the thread of a node.
   nodeRuntime(): NodeRuntime;
   /** @param mayWait whether a call that gets no file descriptor waits for one, instead of failing */
@@ -115,6 +118,7 @@ let diskThread: DiskThread | undefined;
 export const realPlatform: Platform = {
   ...workerThreads,
   pid: process.pid,
+  cores: availableParallelism(),
   nodeVersion: process.version,
   hostname,
   randomBytes,

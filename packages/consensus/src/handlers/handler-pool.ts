@@ -96,6 +96,19 @@ export class HandlerPool {
     this.#startThread = startThread;
   }
 
+  /** Starts the first thread before any module is known, with the library that they import. It ends if none is added soon. */
+  startAhead(library: string): void {
+    try {
+      const member = this.#start();
+      member.thread.post(['preload', library]);
+      this.#clock.after(warmAfterMs, () => {
+        if (this.#modules.length === 0) this.#remove(member);
+      });
+    } catch {
+      // The first module that needs a thread tries again, and reports the failure.
+    }
+  }
+
   /** Enters the definition in `handlerThreads`, unless it has no handlers for a thread. */
   add(url: string, definition: object): void {
     const server = handlerThreads.has(definition) ? undefined : handlerServerOf(definition);

@@ -29,6 +29,7 @@ export interface HandlerServer {
 
 /** Modules are numbered, so that a request does not carry a URL. */
 export type ToHandlerThread =
+  | readonly ['preload', url: string]
   | readonly ['load', module: number, url: string, outline: string]
   | readonly ['run', module: number, request: unknown];
 
@@ -140,6 +141,8 @@ export function serveHandlers({
     servers[module] = server;
   };
   return (message) => {
+    // A module that needs the library reports the failure.
+    if (message[0] === 'preload') return void loadModule(message[1]).catch(() => undefined);
     const module = message[1];
     if (message[0] === 'run')
       return post(['last', (servers[module] as HandlerServer).serve(message[2], link)]);

@@ -301,8 +301,11 @@ export class LocalNodes extends ThreadHost<LocalNodesParts> implements Host {
     const isFirstLife = this.#firstOpenings.begin(node);
     const argument = nodeArgument(node, this.identity, options, epochsOf(app.clients.started));
     const actor = new URL('../../node/node-actor.js', import.meta.url);
+    const [handlerLibrary] = app.registry.all('handlerLibrary').values();
+    const hasFreeCore = (platformOf(app.clock).cores ?? 0) > this.nodes.nodes.length;
     await this.spawnNode(node, actor, {
       ...argument,
+      handlerLibrary: hasFreeCore && options.stateMachines.size > 0 ? handlerLibrary : undefined,
       network: this.#members?.networkOf(node),
       guestSocket: sharing?.newSocket(node),
       isStarting: this.#saving.isStarting,
