@@ -45,6 +45,26 @@ test(
 );
 
 test(
+  'an object that is never closed stops renewing its lease after its last release, and not before',
+  onCalmCluster(async ({ cluster, locks, names }) => {
+    await names.close();
+    const root = await cluster.openGroup(servicesGroupName, { stateMachine: servicesGroupName });
+    const applied = () => Object.values(root.status().nodes).map((node) => node.appliedIndex);
+    for (let round = 0; round < 2; round++) {
+      const held = await locks.acquire('a');
+      await locks.using('brief', () => undefined);
+      await cluster.sleep(70_000);
+      expect(held.signal.aborted).toBe(false);
+      await held.release();
+      await cluster.sleep(65_000);
+      const before = applied();
+      await cluster.sleep(10_000);
+      expect([before.length, applied()]).toEqual([3, before]);
+    }
+  }),
+);
+
+test(
   'a semaphore has as many holders as permits',
   onCalmCluster(async ({ cluster, locks }) => {
     const inside = new Set<number>();
