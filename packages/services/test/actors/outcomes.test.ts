@@ -124,6 +124,36 @@ test.each([
   }),
 );
 
+test.each([
+  ['before', 'outcomes'],
+  ['after', undefined],
+])('a job with a reply is not retried %s its actor gets the failure, and others are', (_, dropped) =>
+  calm(async (banks) => {
+    const { cluster, left, open, replies } = banks;
+    const jobs = await open();
+    let isCutOff = true;
+    await using _relay = await openRelay(banks, ([name]) => {
+      if (name === dropped && isCutOff) throw lost();
+    });
+    await left.at('a').work('with a reply', tomorrow);
+    await left.at('a').work('without', { ...tomorrow, reply: undefined, context: undefined });
+    await cluster.sleep(3_000);
+    const ids = (await all(jobs.list({}))).map(({ id }) => id);
+    expect(await jobs.cancelAll({ queue: 'default', state: 'delayed' })).toBe(2);
+    await cluster.sleep(5_000);
+
+    await expect(jobs.retry(String(ids[0]))).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
+    expect(await jobs.retryAll({ queue: 'default', state: 'cancelled' })).toBe(1);
+    isCutOff = false;
+    await cluster.sleep(35_000);
+    expect(await replies('a', 1)).toMatchObject([{ error: { code: 'ERR_ABORTED' } }]);
+    expect(await all(jobs.list({}))).toMatchObject([
+      { state: 'cancelled', attempts: 0 },
+      { state: 'completed', attempts: 1 },
+    ]);
+  }),
+);
+
 test('a job is forgotten although its settler ends after releasing it', () =>
   calm(async (banks) => {
     const { cluster, left, open, replies, counts } = banks;
