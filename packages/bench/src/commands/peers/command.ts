@@ -90,7 +90,7 @@ The workload workflows runs three empty steps on one node, whatever --peer and
 --algorithm say: on Quorate's log and its rows, with default options, on DBOS
 and on Restate. Further tables have steps with undos, and PostgreSQL behind a
 delay of 1 ms. It runs alone and with 64 in flight unless --clients is given.
-Each run has a new process, so give it a --warm-up of 10s. It needs:
+Each run has a new process, so give it a --warm-up of 6s. It needs:
   apt install postgresql; npm install pg @dbos-inc/dbos-sdk
   npm install @restatedev/restate-sdk @restatedev/restate-server
 
