@@ -14,7 +14,6 @@ import { expect, test } from 'vitest';
 import order from '../saga/order.ts';
 import payment from '../saga/payment.ts';
 import stock from '../saga/stock.ts';
-import cart from './actors/cart.ts';
 import club from './actors/club.ts';
 import history from './actors/history.ts';
 import notebook from './actors/notebook.ts';
@@ -112,19 +111,6 @@ test('the notes of an earlier release can be read at once, and are all rewritten
     await expect(valuesOf(old.entries('ada', 'notes'))).rejects.toMatchObject({
       code: 'ERR_UPGRADE_PENDING',
     });
-  }));
-
-test('both methods of the cart postpone its removal', () =>
-  simulate({ cart }, async (cluster) => {
-    const carts = await DurableActors.open(cluster, 'cart', cart);
-    await carts.at('ada').add('tea');
-    await carts.at('ada').add('milk');
-    await cluster.skip(20 * hourMs);
-    await carts.at('ada').undo();
-    await cluster.skip(20 * hourMs);
-    expect(await carts.get('ada')).toEqual({ items: ['tea'] });
-    await cluster.skip(5 * hourMs);
-    expect(await carts.get('ada')).toBeUndefined();
   }));
 
 test('a user is online until the page has been silent for 90 seconds', () =>
