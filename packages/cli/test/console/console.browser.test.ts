@@ -88,7 +88,9 @@ test('a click kills the leader, another node leads, and the keyboard brings the 
   );
   await textOf(figure('leader', 1), /in ballot \d/);
   await textOf(card, /Ballot/);
-  await textOf(page.locator('#events'), /in ballot \d.*in term \d/);
+  const elections = page.locator('#events li', { hasText: 'leads the default group' });
+  await textOf(elections.first(), /in ballot \d/);
+  await textOf(elections.last(), /in term \d/);
 
   await page.setViewportSize({ width: 375, height: 700 });
   await vi.waitUntil(
