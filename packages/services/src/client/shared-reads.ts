@@ -20,7 +20,8 @@ export class SharedReads {
       return await step.promise;
     } catch (error) {
       query.waiting.delete(step);
-      if (query.waiting.size === 0 && this.#forget(key, query)) query.aborting.abort();
+      // Without a reason, Node would create an exception with a stack trace for each watch that ends.
+      if (query.waiting.size === 0 && this.#forget(key, query)) query.aborting.abort(error);
       throw error;
     }
   }
