@@ -44,7 +44,10 @@ export class DatabaseGroup {
   }
 
   query<Answer>(query: unknown, options?: QueryOptions): Promise<Answer> {
-    return this.#calls.query(owned(query), options) as Promise<Answer>;
+    const answer = this.#calls.query(owned(query), options) as Promise<Answer>;
+    // Unlike a watch, a statement or a piece of a long read has to get its answer before a shutdown.
+    if (options?.wait) this.environment.countInFlight?.(answer);
+    return answer;
   }
 
   /** A new group rises by itself within moments. @throws CodedError ERR_UPGRADE_PENDING shortly before the deadline */

@@ -56,6 +56,7 @@ export class App {
   readonly #process: OwnProcess;
   readonly #cluster: ActorSource;
   readonly #host: () => Host;
+  readonly #countedQueries = new Set<Promise<unknown>>();
   #network: NetworkServices | undefined;
   #atStart: Host['identity'] | undefined;
 
@@ -127,7 +128,13 @@ export class App {
       warn: this.#process.warn,
       process: this.#process,
       meterOfCalls: (definition, method) => this.traffic.meterOfCalls(definition, method),
+      countInFlight: (query) => {
+        const end = (): boolean => this.#countedQueries.delete(query);
+        this.#countedQueries.add(query);
+        query.then(end, end);
+      },
       hasCallsInFlight: () =>
+        this.#countedQueries.size > 0 ||
         this.traffic.rowCallsInFlight > 0 ||
         [...this.clients.started.values()].some((client) => client.hasCallsInFlight),
       moduleOf: (key) => this.modules.supplied.get(key),

@@ -50,6 +50,8 @@ export interface Environment extends Capabilities {
   readonly rowCatalog?: RowCatalog;
   /** Whether this process waits for the answer to a command, or to a query that waits for no change. */
   hasCallsInFlight?(): boolean;
+  /** @internal Makes `hasCallsInFlight` count a query with `wait`, because it is a step of a call that will end by itself. */
+  countInFlight?(query: Promise<unknown>): void;
   /** The URL that this process has for a key of `stateMachines`. */
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */
