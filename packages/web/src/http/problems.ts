@@ -47,6 +47,13 @@ export const otherCaller = () =>
 export const unavailable = (code: ErrorCode = 'ERR_NO_QUORUM') =>
   new Problem(503, code, 'This request has had no effect. Try again.');
 
+export const resultDropped = () =>
+  new Problem(
+    504,
+    'ERR_OUTCOME_UNKNOWN',
+    'It has taken effect, but too many answers are unread. Repeat it with the same key to get its result.',
+  ).inDoubt();
+
 const transientCodes = [
   'ERR_NO_QUORUM',
   'ERR_OVERLOADED',

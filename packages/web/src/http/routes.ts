@@ -7,7 +7,7 @@ import type { Kind } from './kinds.ts';
 import type { Caller, Opened } from './listing.ts';
 import { answer, refusal, toJson } from './output.ts';
 import { type Address, type Asker, addressOf, permitFor } from './permit.ts';
-import { explainerOf, malformed, notFound, otherCaller, Problem } from './problems.ts';
+import { explainerOf, malformed, notFound, otherCaller, Problem, resultDropped } from './problems.ts';
 import { type Limits, Share, Shares } from './shares.ts';
 import { streamOf } from './stream.ts';
 import { subscriberOf, untilEnded } from './watches.ts';
@@ -82,7 +82,13 @@ export function routesOf(kinds: ReadonlyMap<string, Kind>, settings: Settings) {
     return share.inFlight(async ({ weigh }) => {
       // The body comes first, or a caller could obtain a permit, and use it much later by sending slowly.
       const [body] = await inTime(readJson(access.request, settings.bodyBytesMax, weigh));
-      return answer(await runCall({ ...address, arrival, key, body }, await open()), share, access.request);
+      const result = await runCall({ ...address, arrival, key, body }, await open());
+      try {
+        return answer(result, share, access.request);
+      } catch (error) {
+        // Calls that were admitted together can exceed the caller's room, and 429 would deny their effect.
+        throw error instanceof Problem ? resultDropped() : error;
+      }
     });
   }
 

@@ -107,6 +107,26 @@ test('so do large answers, but a view that many streams share counts once', asyn
   expect(await get('room/none')).toEqual([200, null]);
 });
 
+test('calls that were admitted together keep no more results than fit, and a repetition gets its own', async () => {
+  const { send } = exposeKept({ callerBytesMax: 90_000 });
+  const keep = (id: string, length = 50_000) =>
+    send(`room/${id}/keep`, {
+      body: JSON.stringify(id.padEnd(length, '.')),
+      headers: { 'idempotency-key': id },
+    });
+  const ids = idsOf('result', 10);
+  const [small, ...answers] = await Promise.all([keep('small', 1), ...ids.map((id) => keep(id))]);
+  expect(await small.json()).toBe('small');
+  expect(answers.map(({ status }) => status).sort()).toEqual([200, 200, ...Array(8).fill(504)]);
+  const bodies = await Promise.all(answers.map((answer) => answer.json()));
+  const dropped = answers.findIndex(({ status }) => status === 504);
+  expect(bodies[dropped]).toMatchObject({ code: 'ERR_OUTCOME_UNKNOWN', mayHaveTakenEffect: true });
+  const id = ids[dropped] ?? '';
+  await rooms.at(id).keep('later');
+  expect(await (await keep(id)).json()).toBe(id.padEnd(50_000, '.'));
+  expect(await rooms.get(id)).toMatchObject({ kept: 'later' });
+});
+
 test('stalled streams of many large actors keep no states, and get all views when they resume', async () => {
   const [ids, bytes] = [idsOf('large', 100), 200_000];
   await fill(ids, bytes);
