@@ -26,7 +26,7 @@ export class KeyvStore extends EventEmitter {
   readonly #kv: Kv | (() => Kv | Promise<Kv>);
   readonly #prefix: string;
   #namespace: string | undefined;
-  /** Keyv does not tell `clear` its namespace, so the store cannot know which of several is meant. */
+  /** Keyv tells neither `clear` nor `iterator` its own namespace, so the store cannot know which is meant. */
   #isShared = false;
 
   /** @param kv an open `Kv`, or a function that returns the current one, which is called for each operation */
@@ -69,21 +69,29 @@ export class KeyvStore extends EventEmitter {
    * @throws CodedError `ERR_OPTION_INVALID` if the store has had two namespaces
    */
   async clear(): Promise<void> {
+    this.#requireOneNamespace('clear() could delete');
+    const prefix = this.#prefixOf(this.namespace);
+    await withKv(this.#kv, (kv) => kv.deletePrefix(prefix));
+  }
+
+  /**
+   * Yields the keys of the namespace with their values.
+   * @throws CodedError `ERR_OPTION_INVALID` if the store has had two namespaces
+   */
+  async *iterator<Value>(namespace?: string): AsyncGenerator<[string, Awaited<Value>], void> {
+    this.#requireOneNamespace('iterator() could yield');
+    const entries = await withKv(this.#kv, (kv) => kv.list<Awaited<Value>>(this.#prefixOf(namespace)));
+    for await (const { key, value } of entries) yield [key.slice(this.#prefix.length), value];
+  }
+
+  #requireOneNamespace(risk: string): void {
     if (this.#isShared)
       throw invalid(
         'namespace',
         this.#namespace,
         'a KeyvStore of its own for each Keyv, which gets its namespace in the constructor',
-        'this KeyvStore has had two namespaces, so clear() could delete the keys of the wrong one',
+        `this KeyvStore has had two namespaces, so ${risk} the keys of the wrong one`,
       );
-    const prefix = this.#prefixOf(this.namespace);
-    await withKv(this.#kv, (kv) => kv.deletePrefix(prefix));
-  }
-
-  /** Yields the keys of the namespace with their values. */
-  async *iterator<Value>(namespace?: string): AsyncGenerator<[string, Awaited<Value>], void> {
-    const entries = await withKv(this.#kv, (kv) => kv.list<Awaited<Value>>(this.#prefixOf(namespace)));
-    for await (const { key, value } of entries) yield [key.slice(this.#prefix.length), value];
   }
 
   #prefixOf(namespace: string | undefined): string {

@@ -55,7 +55,7 @@ test('the cluster expires the entries of Keyv, and `clear` leaves other keys alo
   expect([await kv.count('keyv/keyv:'), await kv.count('keyv/keyv-other:')]).toEqual([0, 1]);
 });
 
-test('a store that two namespaces share serves both, and refuses to clear', async () => {
+test('a store that two namespaces share serves both, and refuses to clear or iterate', async () => {
   const store = new KeyvStore(kv, { prefix: 'shared/' });
   const users = new Keyv({ store, namespace: 'users' });
   const carts = new Keyv({ store, namespace: 'carts' });
@@ -64,6 +64,7 @@ test('a store that two namespaces share serves both, and refuses to clear', asyn
   users.on('error', (error: unknown) => errors.push(error));
   await users.clear();
   expect(errors).toMatchObject([{ message: expect.stringContaining('a KeyvStore of its own') }]);
+  await expect(users.iterator?.(undefined).next()).rejects.toThrow('a KeyvStore of its own');
   expect([await users.get('1'), await carts.get('1')]).toEqual(['ann', 'milk']);
 });
 
