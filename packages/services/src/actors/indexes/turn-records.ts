@@ -2,7 +2,14 @@
 import { invalid } from '../../format/limits.ts';
 import type { Bytes } from '../replicated/pages/bytes.ts';
 import { overLimit } from '../turn-size.ts';
-import { type Index, partsOfItems, recordIn, valuesIn } from './declared-index.ts';
+import {
+  type Index,
+  isSelectable,
+  notSelectable,
+  partsOfItems,
+  recordIn,
+  valuesIn,
+} from './declared-index.ts';
 import { fitting } from './index-keys.ts';
 
 const entriesMax = 1_000;
@@ -12,7 +19,7 @@ const entriesMax = 1_000;
  * The actor then becomes stale, and is indexed like any other that relies on a default.
  *
  * @param before returns the state that the handler was given
- * @throws CodedError ERR_OPTION_INVALID if the handler has added entries beyond the limit
+ * @throws CodedError ERR_OPTION_INVALID if the handler has added entries beyond the limit, or one that nothing selects
  */
 export function recordsOfTurn(
   { indexes, fields }: { readonly indexes: ReadonlyMap<string, Index>; readonly fields: readonly string[] },
@@ -25,10 +32,20 @@ export function recordsOfTurn(
     if (index.fields.some((field) => !Object.hasOwn(Object(state), field) && fields.includes(field)))
       continue;
     const values = valuesIn(index, state);
+    requireSelectable(index, values, before);
     if (index.arrayAt >= 0) requireFewEntries(index, values[index.arrayAt], before);
     records.push(index.identity + recordIn(index, id, values));
   }
   return fitting(records).filter((record) => record !== null);
+}
+
+/** An actor that had such a value before its index existed can still be called. */
+function requireSelectable(index: Index, values: readonly unknown[], before: () => unknown): void {
+  for (let at = 0; at < values.length; at++) {
+    const isArrayField = at === index.arrayAt;
+    if (!isSelectable(values[at], isArrayField) && isSelectable(valuesIn(index, before())[at], isArrayField))
+      throw overLimit(notSelectable(index.name, index.fields[at] as string, values[at]));
+  }
 }
 
 function requireFewEntries(index: Index, items: unknown, before: () => unknown): void {

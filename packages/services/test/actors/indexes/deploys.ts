@@ -114,6 +114,18 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     await expect(tickets.query('byTag', {}, patient)).rejects.toThrow('one item of the array tags');
   },
 
+  async 'a handler cannot store what no query could select, unless its actor has it already'(deploy) {
+    let { tickets } = await deploy('plain');
+    await store(tickets, { old: { due: ['x'] } });
+    ({ tickets } = await deploy('indexed'));
+    for (const fields of [{ due: ['x'] }, { due: {} }, { tags: new Set(['x']) }, { tags: ['x', {}] }])
+      await expect(store(tickets, { fresh: fields })).rejects.toThrow(
+        `no query could select state.${Object.keys(fields)}`,
+      );
+    await store(tickets, { old: { owner: 'ada' }, fresh: { due: new Date(1), tags: [new Date(1), null] } });
+    expect(idsOf(await tickets.query('byDue', {}, patient))).toEqual(['fresh', 'old']);
+  },
+
   async 'a cursor hides its values, and only its own index takes it'(deploy) {
     const { tickets } = await deploy('indexed');
     await store(tickets, { secret: { owner: 'hidden' }, other: { owner: 'z' } });

@@ -54,8 +54,10 @@ test.for([
   [{ indexes: { one: [] } }, 'top-level fields'],
   [{ indexes: { one: [{ path: ['owner'], descending: true }] } }, 'top-level fields'],
   [{ indexes: { one: ['tags', 'words'] } }, 'at most one array'],
+  [{ indexes: { one: ['owner', 'labels'] } }, 'no query could select state.labels'],
+  [{ indexes: { one: ['address'] } }, 'no query could select state.address'],
   [{ indexes: { one: ['owner'] }, version: 1 }, 'cannot be used with version'],
 ] as const)('the definition %j is rejected', ([options, reason]) => {
-  const state = { owner: '', tags: [], words: [] };
+  const state = { owner: '', tags: [], words: [], labels: new Set(), address: { city: '' } };
   expect(() => defineDurableActor({ state, methods: {}, ...options } as never)).toThrow(reason);
 });
