@@ -1,14 +1,8 @@
 /** An agent asks a model again and again, until the model says that it is done. Each request is a job. */
-import {
-  collection,
-  defineDurableActor,
-  type HandlerContext,
-  type Reply,
-  type TaskUrl,
-} from 'quorate/services';
+import { collection, defineDurableActor, type HandlerContext, type Reply, taskUrl } from 'quorate/services';
 import type { thinking } from './think.ts';
 
-export const thinkUrl: TaskUrl<ReturnType<typeof thinking>> = new URL('./think.js', import.meta.url);
+export const thinkUrl = taskUrl<ReturnType<typeof thinking>>('./think.js', import.meta.url);
 
 const state = { isBusy: false, messages: [] as string[], step: 0, jobId: '', attempt: 0, last: 0 };
 const collections = { output: collection<number, { text: string; isLast: boolean }>() };

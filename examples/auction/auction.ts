@@ -1,12 +1,12 @@
 /** One auction as a durable actor. Its timer runs before any later call, so a late bid always finds it closed. */
 import { defineRejection } from 'quorate';
-import { defineDurableActor } from 'quorate/services';
+import { defineDurableActor, taskUrl } from 'quorate/services';
 
 export const BidRejected = defineRejection('BID_REJECTED');
 
 export default defineDurableActor({
   state: { title: '', price: 0, bidder: '', closesAtMs: 0, isOpen: false },
-  tasks: { mail: new URL('./send-mail.js', import.meta.url) },
+  tasks: { mail: taskUrl('./send-mail.js', import.meta.url) },
   timers: {
     close({ id, state, enqueue }) {
       state.isOpen = false;

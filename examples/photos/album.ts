@@ -2,10 +2,10 @@
 import { randomUUID } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { hasCode } from 'quorate/core';
-import type { Files, Jobs, Kv } from 'quorate/services';
+import { type Files, type Jobs, type Kv, taskUrl } from 'quorate/services';
 import type { Photo, Upload } from './thumbnail.ts';
 
-const thumbnailTask = new URL('./thumbnail.js', import.meta.url);
+const thumbnailTask = taskUrl('./thumbnail.js', import.meta.url);
 const newest = { reverse: true, limit: 100, timeoutMs: 5_000 };
 
 export class Album {
