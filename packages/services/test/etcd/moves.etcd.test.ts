@@ -22,13 +22,13 @@ async function tokenOf(cluster: Cluster, name: string): Promise<number> {
 
 test('data moves in, and out under load: nothing acknowledged is lost, and tokens keep increasing', async () => {
   const [etcd, inFolder, outFolder, directory] = [server.newPrefix(), newFolder(), newFolder(), newFolder()];
-  await using embedded = await Cluster.start({ nodes: 1, stateMachine, storage: { directory: newFolder() } });
-  await embedded.propose('embedded', patient);
-  await (await Kv.open(embedded, patient)).put('large', 'x'.repeat(700_000), patient);
-  const tokens = [await tokenOf(embedded, 'invoices')];
+  await using onDisks = await Cluster.start({ nodes: 1, stateMachine, storage: { directory: newFolder() } });
+  await onDisks.propose('embedded', patient);
+  await (await Kv.open(onDisks, patient)).put('large', 'x'.repeat(700_000), patient);
+  const tokens = [await tokenOf(onDisks, 'invoices')];
 
-  await embedded.backup(inFolder);
-  await embedded.stop();
+  await onDisks.backup(inFolder);
+  await onDisks.stop();
   await Cluster.restore(inFolder, { etcd });
 
   await expect(Cluster.restore(inFolder, { etcd })).rejects.toMatchObject({ code: 'ERR_FOREIGN_DATA' });
@@ -120,10 +120,10 @@ test.each([
 
 test('a backup whose AvailableKv has no keys moves in, as every backup of members with addresses has one', async () => {
   const [etcd, folder] = [server.newPrefix(), newFolder()];
-  await using embedded = await Cluster.start({ nodes: 1, storage: 'memory' });
-  await AvailableKv.open(embedded, patient);
-  await (await Kv.open(embedded, patient)).put('a', 1, patient);
-  await embedded.backup(folder);
+  await using onDisks = await Cluster.start({ nodes: 1, storage: 'memory' });
+  await AvailableKv.open(onDisks, patient);
+  await (await Kv.open(onDisks, patient)).put('a', 1, patient);
+  await onDisks.backup(folder);
 
   await Cluster.restore(folder, { etcd });
   await using moved = await Cluster.start({ storage: { etcd } });
