@@ -2,7 +2,7 @@
 import type { CallOptions } from '@quorate/consensus';
 import { cleanupLimitsOf } from '@quorate/consensus/client/cleanup';
 import { timeoutMsOf } from '@quorate/consensus/client/waiting-call';
-import { type Clock, CodedError, hasCode, type Timer } from '@quorate/core';
+import { type Clock, CodedError, type Timer } from '@quorate/core';
 import { Alarms } from '../client/alarms.ts';
 import { Call } from '../client/call.ts';
 import type { Receiver } from '../client/outcome.ts';
@@ -12,11 +12,7 @@ import type { Lock } from './lock.ts';
 
 export interface Grant {
   readonly clock: Clock;
-  readonly requests: {
-    readonly keeper: LeaseKeeper;
-    release(number: number, done: () => void): void;
-    warnOfLoss(name: string): void;
-  };
+  readonly requests: { readonly keeper: LeaseKeeper; release(number: number, done: () => void): void };
   readonly number: number;
   readonly wish: LockWish;
   readonly token: number;
@@ -76,21 +72,12 @@ export class HeldLock implements Lock {
   }
 
   #startRelease(): void {
-    // A holder that has never looked at its signal would otherwise not learn that it may not have been alone.
-    if (this.#loss === undefined && this.#mayBeLost()) this.#grant.requests.warnOfLoss(this.name);
     this.#state = 'releasing';
     this.#grant.requests.release(this.#grant.number, () => {
       this.#state = 'released';
       for (const release of this.#releases) release.resolve();
     });
     this.#review();
-  }
-
-  #mayBeLost(): boolean {
-    const { keeper } = this.#grant.requests;
-    if (keeper.isGivenUp) return false;
-    if (keeper.ended.aborted) return hasCode(keeper.ended.reason, 'ERR_LEASE_EXPIRED');
-    return keeper.certainForMs(this.#grant.wish.lockDelayMs) <= 0;
   }
 
   /** While its lease is in jeopardy, the lock-delay still keeps others out. */

@@ -32,7 +32,6 @@ export class LockRequests {
   /** The highest number of a request that was sent again. */
   #repeatedThrough = 0;
   #attendance: Promise<void> | undefined;
-  #hasWarnedOfLoss = false;
 
   /**
    * @param former the requests of the lease that this one replaces
@@ -50,15 +49,6 @@ export class LockRequests {
   endLeaseWhenUnused(): void {
     this.#unfinished = new Set();
     this.keeper.noteUse(false);
-  }
-
-  /** All locks of a lease are lost together, so one warning stands for them. */
-  warnOfLoss(name: string): void {
-    if (this.#hasWarnedOfLoss) return;
-    this.#hasWarnedOfLoss = true;
-    this.#group.environment.warn(
-      `the lock ${JSON.stringify(name)} may have been lost before its release, because its lease was not renewed in time, so another holder may have worked at the same time. Stop the work when lock.signal aborts, fence its writes with { lock } or lock.token, or raise ttlMs`,
-    );
   }
 
   /** Undefined only if the wish does not wait. @param endsCall whether to dispose of the call, which saves its maker a promise */

@@ -81,7 +81,6 @@ export class Activation {
       for (let ageMsMax = confirmedForMs; ; ) {
         while (execution.seen < this.#length && execution.mismatch === undefined) await this.#takeNext();
         this.#ended.signal.throwIfAborted();
-        if (execution.repeatedNotice !== undefined) this.#warnOfRepetition(execution.repeatedNotice);
         if (execution.operations.hasFresh && this.#parts.clock.nowMs() - this.#confirmedAtMs > ageMsMax) {
           await this.#confirm();
           // On a slow link every confirmation is old when it arrives.
@@ -104,13 +103,6 @@ export class Activation {
       stopFollowing();
       this.#ended.abort(turnIsOver);
     }
-  }
-
-  #warnOfRepetition(notice: string): void {
-    this.#parts.warnings.warn(
-      'notice',
-      `the run ${JSON.stringify(this.#execution.id)} keeps getting the notice ${JSON.stringify(notice)} in a loop, and so may repeat its steps without end. A notice is set once and never consumed. Read each round with waitForRound and its own number, or await the notice before the loop`,
-    );
   }
 
   get #mayBegin(): boolean {

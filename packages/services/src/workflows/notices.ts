@@ -3,7 +3,6 @@ import { fromPayload, type Payload } from './run-format.ts';
 import type { Scope, Waiter } from './scope.ts';
 
 const rereadsMax = 1_000;
-const suspectPasses = 100;
 
 /** A round and a notice differ in their first letter, even if the notice has a name like `message #0`. */
 const keyOf = (name: string, isRound: boolean): string => (isRound ? 'r' : 'n') + name;
@@ -15,10 +14,6 @@ export class Notices {
   readonly #shown = new Map<string, number>();
   /** How often in a row the code has got each notice, since it last had to wait. */
   readonly #rereads = new Map<string, number>();
-  /** How often the code has got each notice, and then had to wait. */
-  readonly #passes = new Map<string, number>();
-  /** A notice that a loop seems to take for a new message in each pass. It may also be a gate, so this is no error. */
-  repeated: string | undefined;
 
   get hasWaiters(): boolean {
     return this.#waiters.size > 0;
@@ -76,12 +71,6 @@ export class Notices {
 
   /** For when the code has run as far as it can. */
   noteWaiting(): void {
-    if (this.#rereads.size === 0) return;
-    for (const key of this.#rereads.keys()) {
-      const passes = (this.#passes.get(key) ?? 0) + 1;
-      this.#passes.set(key, passes);
-      if (passes === suspectPasses) this.repeated = key.slice(1);
-    }
     this.#rereads.clear();
   }
 }

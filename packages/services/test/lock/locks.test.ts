@@ -1,6 +1,5 @@
 // @module-tag slow
 /** What each call of `Locks` does. */
-import { provideEnvironment } from '@quorate/cluster/groups/environment';
 import { CodedError } from '@quorate/core';
 import { expect, test } from 'vitest';
 import { Locks, servicesGroupName } from '../../src/index.ts';
@@ -30,25 +29,6 @@ test(
   onCalmCluster(async ({ locks }) => {
     expect(await codeOf(locks.using('a', () => Promise.reject('mine')))).toBe('mine');
     expect(await locks.tryAcquire('a')).toBeDefined();
-  }),
-);
-
-test(
-  'a holder that has never looked at its signal is warned of a loss, once for each lease',
-  onCalmCluster(async ({ cluster, locks }) => {
-    const warnings: string[] = [];
-    provideEnvironment(cluster, { warn: (line) => void warnings.push(line) });
-    const outage = async () => {
-      await cluster.faults.isolate('app');
-      await cluster.sleep(12_000);
-      await cluster.faults.heal();
-    };
-    await locks.using('kept', () => cluster.sleep(12_000));
-    await locks.using('watched', ({ signal }) => outage().then(() => signal.aborted));
-    expect(warnings).toEqual([]);
-    await locks.using('outer', () => locks.using('inner', outage));
-    await locks.using('closed', () => locks.close().then(() => cluster.sleep(12_000)));
-    expect(warnings).toEqual([expect.stringContaining('the lock "inner" may have been lost')]);
   }),
 );
 

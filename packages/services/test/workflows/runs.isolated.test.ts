@@ -1,7 +1,6 @@
 // @module-tag slow
 /** Workflows on a simulated cluster: their contract, and what needs skipped time, faults or a look at their calls. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { provideEnvironment } from '@quorate/cluster/groups/environment';
 import { DurableActors, defineWorkflow, Jobs, Workflows } from '@quorate/services';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { hashOf } from '../../src/workflows/run-format.ts';
@@ -137,29 +136,6 @@ test('a loop over one notice is stuck instead of blocking its worker, and many w
       }
       const stuck = { problem: expect.stringContaining('keeps getting the notice "answer"') };
       await shop.until(() => all(orders.list()), [{ status: 'completed' }, stuck]);
-    },
-    { nodes: 1 },
-  ));
-
-test('a loop that runs a step for the same notice again and again causes a warning, and continues', () =>
-  simulateShop(
-    async (shop) => {
-      const warnings: string[] = [];
-      provideEnvironment(shop.cluster, { warn: (line) => void warnings.push(line) });
-      const order = defineWorkflow({
-        steps: { mail: (_, text: unknown) => text },
-        async run({ steps, waitFor }, passes: number) {
-          for (const _ of range(passes)) await steps.mail(await waitFor('message'));
-        },
-      });
-      const orders = await shop.open(order);
-      for (const passes of [99, 110]) {
-        const run = orders.at(`${passes}`);
-        await run.start(passes);
-        await run.notify('message', 'hi');
-        await run.result();
-      }
-      expect(warnings).toEqual([expect.stringContaining('"110" keeps getting the notice "message"')]);
     },
     { nodes: 1 },
   ));

@@ -1,5 +1,5 @@
 /** The values that go into and come out of statements. */
-import { isDeepStrictEqual, types } from 'node:util';
+import { types } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { valueBytesMax } from './limits.ts';
 import { SqlError } from './sql-error.ts';
@@ -35,26 +35,7 @@ export interface SqlResult {
   readonly lastId: number | bigint;
 }
 
-/** The lists of columns that have had their warning. */
-const warnedColumns = new Set<string>();
-const warnedColumnsMax = 100;
-
-/** It is no error, because an app may use only the other columns of a `select *`. */
-function warnOfHiddenColumn(columns: SqlResult['columns'], rows: SqlResult['rows'], at: number): void {
-  const [name, all] = [columns[at] as string, JSON.stringify(columns)];
-  if (warnedColumns.has(all) || warnedColumns.size >= warnedColumnsMax) return;
-  const shownAt = columns.lastIndexOf(name);
-  if (rows.every((row) => isDeepStrictEqual(row[at], row[shownAt]))) return;
-  warnedColumns.add(all);
-  process.emitWarning(
-    `an SQL result has two columns named ${JSON.stringify(name)} with different values, and its rows have only the later one. Rename one with AS. The columns are ${all}`,
-    'QuorateWarning',
-  );
-}
-
 export function objectsOf<Row = SqlRow>({ columns, rows }: SqlResult): Row[] {
-  for (let at = 0; at < columns.length; at++)
-    if (columns.includes(columns[at] as string, at + 1)) warnOfHiddenColumn(columns, rows, at);
   // Assignments are much faster, but an inherited name such as `__proto__` may have a setter or be frozen.
   if (columns.some((name) => name in Object.prototype))
     return rows.map((row) => Object.fromEntries(columns.map((name, at) => [name, row[at]])) as Row);
