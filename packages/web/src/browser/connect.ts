@@ -77,6 +77,9 @@ export function connect<Api extends { readonly types?: unknown }>(
   base: string,
   options: ConnectOptions = {},
 ): Client<Api> {
+  // `fetch` takes an object. Here each attempt would throw, which looks like a lost answer and is repeated.
+  if (options.headers && typeof options.headers !== 'function')
+    throw new TypeError('headers must be a function.');
   const root = base.replace(/\/$/, '');
   const authors = authorsOf();
   const { call, get, endCalls } = callsOf(root, options, authors);

@@ -120,6 +120,7 @@ describe('calls', () => {
     }
     await expect(client.room.at('a', { timeoutMs: 1 / 0 }).post('a')).rejects.toThrow(RangeError);
     await expect(connect<Api>('/api').room.get('a')).rejects.toThrow(TypeError);
+    expect(() => connect('/api', Object({ headers: { user: 'ada' } }))).toThrow('headers must be a function');
     expect(JSON.stringify([await client, await client.room.at('a')])).toBe('[{},{}]');
     expect(requests).toEqual([]);
   });
