@@ -49,7 +49,7 @@ test('a list has pages and a count, and can be followed', async () => {
   const recent = await actors.ticket.query('byOwner', { prefix: ['ada', true], from, reverse: true });
   expect(idsOf(recent.actors)).toEqual(ids.toReversed());
 
-  const show = vi.fn((count?: number) => count === 25 && actors.ticket.at('ada-100').close());
+  const show = vi.fn((count?: number) => count === 25 && actors.ticket.at('ada-100').close('ada'));
   for await (const { count } of actors.ticket.watchQuery('byOwner', {
     prefix: ['ada', true],
     limit: 0,
@@ -71,13 +71,30 @@ test('a page loads more, and stays live', async () => {
   await vi.waitFor(() => expect(shown).toHaveLength(1), patiently);
   list.loadMore();
   await vi.waitFor(() => expect(shown).toHaveLength(2), patiently);
-  await actors.ticket.at('alan-129').close();
+  await actors.ticket.at('alan-129').close('alan');
   await vi.waitFor(() => expect(shown).toHaveLength(3), patiently);
   expect(shown).toEqual([
     [ids.slice(0, 20), true],
     [ids, false],
     [ids.slice(0, 29), false],
   ]);
+});
+
+test('a user can neither take over nor close the ticket of another', async () => {
+  const clientOf = (user: string) =>
+    connect<typeof api>('http://localhost/api', {
+      fetch: api.fetch,
+      headers: () => ({ authorization: `Bearer token-of-${user}` }),
+    });
+  const [own, other] = [clientOf('grace').ticket.at('g1'), clientOf('alan').ticket.at('g1')];
+  const refused = { code: 'REFUSED' };
+  await expect(other.close()).rejects.toMatchObject(refused);
+  expect(await actors.ticket.get('g1')).toBeUndefined();
+  await own.create('No paper');
+  await expect(other.create('Mine now')).rejects.toMatchObject(refused);
+  await expect(other.close()).rejects.toMatchObject(refused);
+  await own.close();
+  expect(await actors.ticket.get('g1')).toMatchObject({ owner: 'grace', title: 'No paper', isOpen: false });
 });
 
 test('an email address goes to one user', async () => {

@@ -1,5 +1,8 @@
 /** A ticket of a support desk. */
+import { defineRejection } from 'quorate';
 import { defineDurableActor } from 'quorate/services';
+
+export const Refused = defineRejection('REFUSED');
 
 export const wordsOf = (text: string) =>
   text
@@ -15,9 +18,11 @@ export default defineDurableActor({
   },
   methods: {
     create({ state, nowMs }, owner: string, title: string) {
+      if (state.owner !== '') throw new Refused('This ticket exists.');
       Object.assign(state, { owner, title, createdMs: nowMs, words: wordsOf(title) });
     },
-    close({ state }) {
+    close({ state }, user: string) {
+      if (state.owner !== user) throw new Refused('This is not your ticket.');
       state.isOpen = false;
     },
   },
