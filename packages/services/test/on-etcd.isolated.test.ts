@@ -257,6 +257,26 @@ test('an instance that waits for its turn at an actor polls PostgreSQL quickly, 
   });
 });
 
+test.each(['etcd', 'postgres'] as const)(
+  'on %s, a call of an actor that waits for the time of a killed instance names it and the time that is left',
+  (engine) => {
+    const watch = defineDurableActor({ state: {}, methods: { now: ({ nowMs }) => nowMs } });
+    return simulateInstances({ ...options, engine, stateMachines: { watch } }, async (run) => {
+      const killed = await run.start();
+      await (await DurableActors.open(killed.cluster, 'watch', watch)).at('a').now();
+      killed.kill();
+      // To the new instance, this is the same as an hour in which the app and the store have slept.
+      const { cluster } = await run.start({ wallSkewMs: 3_600_000 });
+      const watches = await DurableActors.open(cluster, 'watch', watch, patient);
+      await expect(watches.at('a').now()).rejects.toMatchObject({
+        code: 'ERR_NO_QUORUM',
+        message: expect.stringMatching(`do not answer.*${killed.name}.* the wait is over in at most \\d s$`),
+      });
+      await watches.at('a', patient).now();
+    });
+  },
+);
+
 test('every instance takes tasks, and those of a dead one move to the others', () =>
   simulateInstances(options, async (run) => {
     const began: string[] = [];
