@@ -1,7 +1,7 @@
 // @module-tag slow
 /** `embed` in an esbuild bundle, whose output runs in another folder without the sources and without esbuild. */
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
@@ -160,6 +160,9 @@ test('a build that is missing, out of date or out of place is rejected, and the 
 
   app.write('actors/room.ts', room.replace('// more methods', 'reset() {},'));
   await bundle(app, 'main.mjs');
+  // The edit and the bundle can fall into one tick of the file system's clock, which would hide their order.
+  const later = new Date(Date.now() + 1_000);
+  utimesSync(join(app.folder, 'main.mjs'), later, later);
   await expect(startServer(app, 'main.mjs').run('await quorate.open();')).rejects.toMatchObject(
     invalid('actors/room.ts has changed: run "quorate build"'),
   );
