@@ -1,4 +1,5 @@
 /** Watches of one client that wait for the same changes share a query, and are independent in all else. */
+import { whenAborted } from '@quorate/core/internal';
 import { expect, test } from 'vitest';
 import { Call } from '../../src/client/call.ts';
 import { SharedReads } from '../../src/client/shared-reads.ts';
@@ -86,14 +87,17 @@ test(
       'ERR_ABORTED',
       'ERR_ASK_TIMEOUT',
     ]);
-    expect(watcher.queries).toBe(1);
+    await cluster.sleep(100);
+    expect(watcher.queries, 'the first query, and one for each of the two that ended while it had it').toBe(
+      3,
+    );
     await kv.put('key', 1);
     expect((await next(staying)).value).toBe(1);
   }),
 );
 
 test(
-  'a query is cancelled with its last call, and a later call does not join it',
+  'a query is cancelled with its last call, and a call that comes at that moment still gets an answer',
   onCalmCluster(async ({ cluster }) => {
     const reads = new SharedReads();
     const signals: AbortSignal[] = [];
@@ -102,22 +106,27 @@ test(
       const call = new Call(cluster.clock, {});
       const shared = reads.share('key', call, (signal) => {
         const number = signals.push(signal);
-        return answer.pass().then(() => number);
+        const cancelled = new Promise((_, reject) => whenAborted(signal, () => reject(signal.reason)));
+        return Promise.race([cancelled, answer.pass().then(() => number)]);
       });
-      const end = (): Promise<unknown> => {
+      const end = async (): Promise<void> => {
         call.abort('ended');
-        return codeOf(shared);
+        await codeOf(shared);
+        await cluster.sleep(1);
       };
       return { shared, end };
     };
+    const running = () => signals.filter(({ aborted }) => !aborted).length;
     const [one, other] = [begin(), begin()];
     await one.end();
-    expect(signals.map(({ aborted }) => aborted)).toEqual([false]);
+    expect(running()).toBe(1);
     await other.end();
+    expect(running()).toBe(0);
+    const ending = begin().end();
     const later = begin();
-    expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
+    await ending;
     answer.release();
-    expect(await later.shared).toBe(2);
+    expect(await later.shared).toBe(4);
   }),
 );
 
