@@ -61,6 +61,13 @@ export function alone(options: QueryOptions): QueryOptions {
   return { ...options, [aloneKey]: true } as QueryOptions;
 }
 
+const leaderKey = Symbol.for('quorate.query-leader');
+
+/** Sends a weak read to the node that is believed to lead. That node answers without confirming that it still does. */
+export function atLeader(options: QueryOptions): QueryOptions {
+  return { ...options, [leaderKey]: true } as QueryOptions;
+}
+
 /** How a read is sent; without a node, to any that can answer it. */
 export interface ReadRoute {
   readonly consistency: Consistency;
@@ -68,6 +75,7 @@ export interface ReadRoute {
   readonly waits: boolean;
   readonly spreads: boolean;
   readonly isAlone: boolean;
+  readonly needsLeader: boolean;
 }
 
 /** @throws CodedError ERR_OPTION_INVALID */
@@ -83,7 +91,17 @@ export function routeOf(options: QueryOptions, nodes: readonly NodeId[]): ReadRo
   if (typeof spread !== 'boolean') throw optionInvalid('spread', spread, 'true, false');
   if (spread && (wait || node !== undefined))
     throw optionInvalid('spread', spread, 'false, with node or wait');
-  return { consistency, node, waits: wait, spreads: spread, isAlone: wait || aloneKey in options };
+  const isWeak = consistency === 'session' || consistency === 'eventual';
+  // A follower that is cut off would keep a query that waits and never have its answer; a leader notices that.
+  const needsLeader = !spread && (!isWeak || wait || leaderKey in options);
+  return {
+    consistency,
+    node,
+    waits: wait,
+    spreads: spread,
+    isAlone: wait || aloneKey in options,
+    needsLeader,
+  };
 }
 
 function isSameRoute(one: ReadRoute, other: ReadRoute): boolean {
@@ -92,6 +110,7 @@ function isSameRoute(one: ReadRoute, other: ReadRoute): boolean {
     one.node === other.node &&
     one.waits === other.waits &&
     one.isAlone === other.isAlone &&
+    one.needsLeader === other.needsLeader &&
     one.spreads === other.spreads
   );
 }
@@ -209,16 +228,14 @@ export class Queries {
   }
 
   #request(route: ReadRoute, waiting: readonly WaitingCall[], { asked, queries }: Together): ClientRequest {
-    const { consistency, node, waits, spreads } = route;
-    const isWeak = consistency === 'session' || consistency === 'eventual';
+    const { consistency, node, waits, spreads, needsLeader } = route;
     const isLocal = node !== undefined || spreads;
     const atLeast = this.#seen;
     let earliestMs = 0;
     // The time for which a query waits says nothing about the cluster.
     const noteAnswered = waits ? undefined : this.#traffic?.sending('reads');
     return {
-      // A follower that is cut off would keep a query and never have its answer; a leader notices that.
-      target: node ?? (spreads || (isWeak && !waits) ? 'any' : 'leader'),
+      target: node ?? (needsLeader ? 'leader' : 'any'),
       waitsUntilMs: waits ? waiting[0]?.deadlineMs : undefined,
       message: (requestId, version) => ({
         type: 'read',

@@ -1,6 +1,6 @@
 /** The caller's half of a transaction that has its turn. Its statements run in the order of the calls. */
 
-import type { QueryOptions } from '@quorate/consensus/client/queries';
+import { atLeader } from '@quorate/consensus/client/queries';
 import { callBytesMax, callTimeoutMsDefault, callTimeoutMsMax } from '@quorate/consensus/client/waiting-call';
 import type { Fetch } from '@quorate/consensus/state/pages/side-host';
 import type { CodedError } from '@quorate/core';
@@ -40,9 +40,9 @@ const commitSlowdown = 4;
  * A statement needs no round of confirmation while its ticket is fresh. A replica answers it only from a state that has
  * the turn, during which nothing is written, so even a deposed leader answers as the new one would. If a clock fails and
  * the turn is lost after all, the transaction reads the state at which its turn began, and cannot commit.
- * `wait` sends it to the leader, which has the draft.
+ * It goes to the leader, which has the draft.
  */
-const unconfirmed: QueryOptions = { consistency: 'session', wait: true };
+const unconfirmed = atLeader({ consistency: 'session' });
 const ended = { code: 'SQLITE_MISUSE', message: 'the transaction has ended: await each of its statements' };
 
 export class OpenTransaction {
