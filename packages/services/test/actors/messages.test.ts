@@ -153,7 +153,7 @@ test('the watchers of an actor share a query, but not their states', () =>
     const watches = upTo(10).map(() => bank.watch('a')[Symbol.asyncIterator]());
     await Promise.all(watches.map((watch) => watch.next()));
     await cluster.sleep(100);
-    await watches.shift()?.return?.();
+    await watches.pop()?.return?.();
     const next = watches.map(async (watch) => (await watch.next()).value);
     await cluster.sleep(100);
     expect(waits).toBe(1);
