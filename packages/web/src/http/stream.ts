@@ -27,7 +27,11 @@ interface WaitingView {
 }
 
 const heartbeatMs = 10_000;
-const afterOutageMs = 2_000;
+/** A failure of the app lasts until someone repairs an actor or deploys, and each attempt is reported, so it is tried less often. */
+const renewAfterMs = new Map([
+  [503, 2_000],
+  [500, 10_000],
+]);
 /** What a slow reader has not taken in time is lost again, so only a few topics are read ahead of it. */
 const rereadsMax = 4;
 const headers = {
@@ -52,7 +56,8 @@ export function streamOf(
   /** The digest of each topic's last view. */
   const sent = new Map<string, string>();
   const outlet = new Outlet(share, { pull: flush, stop: release });
-  let outage: Timer | undefined;
+  /** By the status of the problem that has started them. */
+  const retries = new Map<number, Timer>();
   // The times differ, so that the clients which a deploy has disconnected together do not stay in step.
   const expiry = systemClock.after(lifeMs * (1 - Math.random() / 4), renew);
   let heartbeat = systemClock.after(heartbeatMs, function beat() {
@@ -79,7 +84,9 @@ export function streamOf(
     following.get(topic)?.abort();
     following.delete(topic);
     const problem = explain(error);
-    if (problem.status === 503) outage ??= systemClock.after(afterOutageMs, renew);
+    const { status } = problem;
+    const afterMs = renewAfterMs.get(status);
+    if (afterMs !== undefined && !retries.has(status)) retries.set(status, systemClock.after(afterMs, renew));
     due.set(topic, problem);
   }
 
@@ -129,7 +136,7 @@ export function streamOf(
   }
 
   function release(): void {
-    for (const timer of [expiry, heartbeat, outage]) timer?.cancel();
+    for (const timer of [expiry, heartbeat, ...retries.values()]) timer.cancel();
     for (const leaving of following.values()) leaving.abort();
     for (const map of [following, due]) map.clear();
   }

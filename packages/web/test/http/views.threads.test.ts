@@ -62,6 +62,25 @@ test('a refused topic gets a problem, and the others continue', async () => {
   expect(await stream.next()).toMatchObject({ view: ['eve: 1'] });
 });
 
+test('a stream with a topic that has failed is renewed after ten seconds, so that a repair shows', async () => {
+  const timers = vi.spyOn(systemClock, 'after');
+  const stream = await watch(['room/sound']);
+  await stream.next();
+  const retries = () => timers.mock.calls.filter(([ms, run]) => ms === 10_000 && run.name === 'renew');
+  expect(retries()).toEqual([]);
+  const read = rooms.read.bind(rooms);
+  vi.spyOn(rooms, 'read').mockImplementation((id, parts) =>
+    id === 'broken' ? Promise.reject(new Error('broken')) : read(id, parts),
+  );
+  const failing = await watch(['room/sound', 'room/broken']);
+  expect([await failing.next(), await failing.next()]).toContainEqual(
+    expect.objectContaining({ topic: 'room/broken', problem: expect.objectContaining({ status: 500 }) }),
+  );
+  expect(retries()).toHaveLength(1);
+  retries()[0]?.[1]();
+  expect(await failing.next()).toMatchObject({ event: 'renew' });
+});
+
 test('an idle stream gets a heartbeat every ten seconds', async () => {
   const timers = vi.spyOn(systemClock, 'after');
   const reader = (await send('watch', { body: '{"topics":["room/idle"]}' })).body?.getReader();
