@@ -7,6 +7,7 @@ import type { Client } from '@quorate/consensus/client/client';
 import { Traffic } from '@quorate/consensus/client/traffic';
 import type { CallOptions } from '@quorate/consensus/client/waiting-call';
 import type { Clock, CodedError, NodeId, NodeRuntime } from '@quorate/core';
+import { whenAborted } from '@quorate/core/internal';
 import { votersOf } from '../groups/cluster-status.ts';
 import { Connection } from '../groups/connection.ts';
 import { type OwnProcess, provideEnvironment } from '../groups/environment.ts';
@@ -53,6 +54,8 @@ export class App {
   readonly services: AppServices;
   readonly controller: Controller;
   readonly registry: ServiceRegistry;
+  /** See `Environment.addHealthCheck`. */
+  readonly healthChecks = new Set<() => readonly string[]>();
   readonly #process: OwnProcess;
   readonly #cluster: ActorSource;
   readonly #host: () => Host;
@@ -137,6 +140,10 @@ export class App {
         this.#countedQueries.size > 0 ||
         this.traffic.rowCallsInFlight > 0 ||
         [...this.clients.started.values()].some((client) => client.hasCallsInFlight),
+      addHealthCheck: (check, signal) => {
+        this.healthChecks.add(check);
+        whenAborted(signal, () => this.healthChecks.delete(check));
+      },
       moduleOf: (key) => this.modules.supplied.get(key),
       versionInForceOf: (name, options) => this.connection.named.versionInForceOf(name, options),
       queryActors: (...given) => this.connection.named.queryActors(...given),

@@ -52,6 +52,8 @@ export interface Environment extends Capabilities {
   hasCallsInFlight?(): boolean;
   /** @internal Makes `hasCallsInFlight` count a query with `wait`, because it is a step of a call that will end by itself. */
   countInFlight?(query: Promise<unknown>): void;
+  /** Adds what `check` finds to the problems in the health of this process, until `signal` aborts. */
+  addHealthCheck?(check: () => readonly string[], signal: AbortSignal): void;
   /** The URL that this process has for a key of `stateMachines`. */
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */

@@ -63,6 +63,8 @@ export interface HealthFindings {
   readonly isolationNote?: string | undefined;
   /** The descriptors or threads that the app's thread lacks. */
   readonly shortage?: string | undefined;
+  /** What only this process can notice, because it has the app's code. */
+  readonly ownProblems?: readonly string[];
   /** Null if the controller was not found. */
   readonly services: ServiceFindings | null;
   /** Of the workflows in rows. The nodes report those of the log. */
@@ -93,7 +95,11 @@ export function judgeHealth(findings: HealthFindings): ClusterHealth {
     problems.push(`this process ${shortage}`);
   const broken = brokenLinks(working);
   for (const [one, other] of broken) problems.push(`the link between nodes ${one} and ${other} is broken`);
-  problems.push(...findings.missingModules, ...(findings.services?.problems ?? []));
+  problems.push(
+    ...findings.missingModules,
+    ...(findings.ownProblems ?? []),
+    ...(findings.services?.problems ?? []),
+  );
   const { lag, wrongClocks } = findings;
   const unreliable = judgeLagAndClocks(working, broken.flat(), findings);
   problems.push(...unreliable.problems);

@@ -296,6 +296,7 @@ export class ClusterMonitor {
       unlistedGroups: network === undefined ? this.unlisted.warning : undefined,
       isolationNote: host().isolationNote,
       shortage: platformOf(app.clock).shortage?.(),
+      ownProblems: [...new Set([...app.healthChecks].flatMap((check) => check()))],
       services,
       troubledRuns,
       usedGroups: [...clients.groups(), ...(catalog ?? []).map(({ number }) => number)],

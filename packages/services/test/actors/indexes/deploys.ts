@@ -279,6 +279,24 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     expect(idsOf(await ofOwner(tickets, 'ada'))).toEqual(['a', 'b']);
   },
 
+  async 'the health names an actor that fails an index until it is repaired, although nobody queries'(
+    deploy,
+  ) {
+    await store((await deploy('plain')).tickets, { a: { owner: 'ada' }, b: { owner: 'ada', note: null } });
+    const { cluster } = await deploy('trimmed');
+    const problem = 'queries of the index "byOwner" of the actors "tickets" fail (it lacks the actor "b": ';
+    const until = async (isNamed: boolean): Promise<void> => {
+      for (let looks = 0; (await problemsOf(cluster)).includes(problem) !== isNamed; looks++) {
+        expect(looks, `the health ${isNamed ? 'names' : 'forgets'} the actor`).toBeLessThan(300);
+        await pause(cluster.clock, 200);
+      }
+    };
+    await until(true);
+    expect((await cluster.health(patient)).status).toBe('degraded');
+    await repair(cluster, 'b', { owner: 'ada', note: '' });
+    await until(false);
+  },
+
   async 'if too many actors cannot be indexed for a page, the error still names one'(deploy) {
     await store((await deploy('plain')).tickets, ranked(257, { note: null }));
     const { tickets } = await deploy('trimmed');
