@@ -42,6 +42,8 @@ beforeAll(() => {
   for (const name of ['build', 'turbo.json', 'packages/simulation/turbo.json', 'turbo.env', '.gitignore'])
     cpSync(join(root, name), join(folder, name), { recursive: true });
   useBundles({});
+  // This workspace has no package with SQLite.
+  workspace.write('build/sqlite-binary.js', 'export function writeSqliteBinary() {}');
   workspace.write(
     'turbo.json',
     readFileSync(join(root, 'turbo.json'), 'utf8').replaceAll(/(sql|web)(?=#build)/g, 'services'),
