@@ -10,7 +10,7 @@ import type { Clock, CodedError, NodeId, NodeRuntime } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import { votersOf } from '../groups/cluster-status.ts';
 import { Connection } from '../groups/connection.ts';
-import { type OwnProcess, provideEnvironment } from '../groups/environment.ts';
+import { type HealthCheck, type OwnProcess, provideEnvironment } from '../groups/environment.ts';
 import { GroupClients } from '../groups/group-clients.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
@@ -55,7 +55,7 @@ export class App {
   readonly controller: Controller;
   readonly registry: ServiceRegistry;
   /** See `Environment.addHealthCheck`. */
-  readonly healthChecks = new Set<() => readonly string[]>();
+  readonly healthChecks = new Set<HealthCheck>();
   readonly #process: OwnProcess;
   readonly #cluster: ActorSource;
   readonly #host: () => Host;

@@ -27,6 +27,9 @@ export interface RowCatalog {
   inspect(listed: ListedRowKind, module: URL): RowGroup;
 }
 
+/** Finds problems that only a process with the app's code can notice. */
+export type HealthCheck = (options: CallOptions) => Promise<readonly string[]>;
+
 export interface Environment extends Capabilities {
   readonly leaseSlackMs: number;
   /** Undefined on a node. */
@@ -53,7 +56,7 @@ export interface Environment extends Capabilities {
   /** @internal Makes `hasCallsInFlight` count a query with `wait`, because it is a step of a call that will end by itself. */
   countInFlight?(query: Promise<unknown>): void;
   /** Adds what `check` finds to the problems in the health of this process, until `signal` aborts. */
-  addHealthCheck?(check: () => readonly string[], signal: AbortSignal): void;
+  addHealthCheck?(check: HealthCheck, signal: AbortSignal): void;
   /** The URL that this process has for a key of `stateMachines`. */
   moduleOf?(key: string): string | undefined;
   /** Undefined if the group does not exist. Unlike `openGroup`, it creates nothing and fixes no caller's version. */

@@ -271,7 +271,7 @@ export class ClusterMonitor {
     const { clients, connection, network } = app;
     const first = clients.of(0);
     const readMs = Math.max(timeoutMs, deadlineMs - app.clock.nowMs());
-    const [nodes, isConfirmed, members, services, reports, catalog, troubledRuns] = await Promise.all([
+    const [nodes, isConfirmed, members, services, reports, catalog, troubledRuns, own] = await Promise.all([
       this.#nodes.rolesOfAll(timeoutMs),
       reads.isInTime(first.barrier({ timeoutMs: readMs }), timeoutMs),
       first.listMembers({ timeoutMs }).catch(() => []),
@@ -283,6 +283,8 @@ export class ClusterMonitor {
       rowCatalog()
         ?.troubledRuns({ timeoutMs })
         .catch(() => undefined),
+      // The nodes report why a group does not answer.
+      Promise.all(Array.from(app.healthChecks, (check) => check({ timeoutMs }).catch(() => []))),
       network === undefined && this.unlisted.refresh(timeoutMs),
     ]);
     return {
@@ -296,7 +298,7 @@ export class ClusterMonitor {
       unlistedGroups: network === undefined ? this.unlisted.warning : undefined,
       isolationNote: host().isolationNote,
       shortage: platformOf(app.clock).shortage?.(),
-      ownProblems: [...new Set([...app.healthChecks].flatMap((check) => check()))],
+      ownProblems: [...new Set(own.flat())],
       services,
       troubledRuns,
       usedGroups: [...clients.groups(), ...(catalog ?? []).map(({ number }) => number)],

@@ -285,16 +285,15 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     await store((await deploy('plain')).tickets, { a: { owner: 'ada' }, b: { owner: 'ada', note: null } });
     const { cluster } = await deploy('trimmed');
     const problem = 'queries of the index "byOwner" of the actors "tickets" fail (it lacks the actor "b": ';
-    const until = async (isNamed: boolean): Promise<void> => {
-      for (let looks = 0; (await problemsOf(cluster)).includes(problem) !== isNamed; looks++) {
-        expect(looks, `the health ${isNamed ? 'names' : 'forgets'} the actor`).toBeLessThan(300);
-        await pause(cluster.clock, 200);
-      }
-    };
-    await until(true);
+    for (let looks = 0; !(await problemsOf(cluster)).includes(problem); looks++) {
+      expect(looks, 'the scan reaches the actor').toBeLessThan(1_000);
+      await pause(cluster.clock, 20);
+    }
     expect((await cluster.health(patient)).status).toBe('degraded');
     await repair(cluster, 'b', { owner: 'ada', note: '' });
-    await until(false);
+    expect(await problemsOf(cluster)).not.toContain('queries of the index');
+    await repair(cluster, 'b', { owner: 'ada', note: null });
+    expect(await problemsOf(cluster)).toContain(problem);
   },
 
   async 'if too many actors cannot be indexed for a page, the error still names one'(deploy) {
