@@ -225,7 +225,8 @@ export async function openLoad(
         stateMachine: 'quorate-services',
       });
       for (let turn = 0; turn < fillTurns; turn++) {
-        await Promise.all([putKeys(500), all(20, () => runJob())]);
+        // The puts alone have to fill the history, because on a fast machine many keys have not expired at the end.
+        await Promise.all([putKeys(1_000), all(20, () => runJob())]);
         if (hasFiles) {
           for (let move = 0; move < 5; move++) await moveFolder();
           await all(20, (at) => files.writeFile(`/replaced/${at}`, `${turn} ${at} ${note}`, patient));
