@@ -18,7 +18,20 @@ const suite = `
   const kv = await Kv.open(cluster, { timeoutMs: 30_000 });
   vitest.afterAll(() => cluster.stop());
   keyvTestSuite(vitest, Keyv, () => new KeyvStore(kv));
-  keyvIteratorTests(vitest, Keyv, () => new KeyvStore(kv));`;
+  keyvIteratorTests(vitest, Keyv, () => new KeyvStore(kv));
+
+  vitest.test('each of two stores iterates only over its own namespace', async () => {
+    const both = ['one', 'two'].map((namespace) => new Keyv({ store: new KeyvStore(kv), namespace }));
+    for (const keyv of both) await keyv.set('key', keyv.namespace);
+    for (const keyv of both) {
+      const entries = [];
+      for await (const entry of keyv.iterator()) entries.push(entry);
+      vitest.expect(entries).toEqual([['key', keyv.namespace]]);
+    }
+  });`;
+
+/** This case gives one store to two Keyvs. The store then refuses to iterate, because the first would get the second's entries. */
+const sharingCase = 'yield values from other namespaces';
 
 test('KeyvStore passes the test suite of Keyv', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-keyv-'));
@@ -30,6 +43,6 @@ test('KeyvStore passes the test suite of Keyv', async () => {
   // The suite depends on sqlite3 but never loads it, so it need not be compiled.
   await app.run('npm', 'install', '--prefer-offline', '--no-audit', '--ignore-scripts', ...packages);
   // Some tests read a key within its lifetime of a second, which a stalled machine can miss.
-  const { stdout } = await app.run('npx', 'vitest', 'run', '--retry=5');
-  expect(stdout).toMatch(/Tests +\d\d+ passed/);
+  const { stdout } = await app.run('npx', 'vitest', 'run', '--retry=5', '-t', `^(?!.*${sharingCase})`);
+  expect(stdout).toMatch(/Tests +\d\d+ passed \| 1 skipped/);
 });
