@@ -170,13 +170,14 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
 
   async 'an actor whose record fits into no command stalls no scan, and can be found and called'(deploy) {
     let { tickets } = await deploy('plain');
-    const tags = Array.from({ length: 150_000 }, (_, at) => at);
+    // Escaping doubles each zero, so the record has 1.5 MB. With many short tags, a busy machine would interrupt the handler.
+    const tags = Array.from({ length: 13_000 }, (_, at) => `${at}`.padEnd(60, '\0'));
     await store(tickets, { huge: { owner: 'bo', tags }, later: { owner: 'ada' } });
     ({ tickets } = await deploy('indexed'));
     expect(idsOf(await ofOwner(tickets, 'ada'))).toEqual(['later']);
     await store(tickets, { huge: { owner: 'ada' } });
     expect(idsOf(await ofOwner(tickets, 'ada'))).toEqual(['huge', 'later']);
-    expect(idsOf(await tickets.query('byTag', { prefix: [7 as never] }, patient))).toEqual(['huge']);
+    expect(idsOf(await tickets.query('byTag', { prefix: [tags[7] as string] }, patient))).toEqual(['huge']);
   },
 
   async 'a migration of other fields hides no actor, even if it throws or is rolled back'(deploy) {
