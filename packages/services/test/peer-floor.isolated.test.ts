@@ -76,14 +76,14 @@ describe('on machines', () => {
     return { start, connect: () => spawn('client').connect({ nodes, secret, ...patient }) };
   }
 
-  test('a member or client does not start beside an old member, but does once that has 0.8.0', () =>
+  test('a member or client does not start beside an old member, but does once that has 0.9.0', () =>
     play(async (world) => {
       const { start, connect } = await foundedIn(world);
       const old = await start('c', '0.7.0');
       await expect(start('a')).rejects.toMatchObject(refusal('member c runs Quorate 0.7.0'));
       await expect(connect()).rejects.toMatchObject(refusal('member c runs Quorate 0.7.0'));
       await old.stop();
-      await start('c', '0.8.0');
+      await start('c', '0.9.0');
       await (await start('a')).ready(patient);
       await (await Kv.open(await connect(), patient)).put('key', 1, patient);
     }));
@@ -143,7 +143,7 @@ describe('in a shared directory', () => {
   test.each([
     ['guest', 'versions', 'the guest'],
     ['owner', 'roster', 'the owner of the directory'],
-  ] as const)('a start fails if the %s is old, and not if it has 0.8.0', (_, kind, who) =>
+  ] as const)('a start fails if the %s is old, and not if it has 0.9.0', (_, kind, who) =>
     play(async (world) => {
       const told = tellServices(kind);
       await spawn(world).start(options);
