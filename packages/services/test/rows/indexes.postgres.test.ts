@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { expectLivePages, expectSimultaneousQueries } from '../actors/indexes/all-ranges.ts';
 import { cases, expectBackfillInMetrics, ranked } from '../actors/indexes/deploys.ts';
 import {
   expectQueries,
@@ -36,6 +37,16 @@ describe('on rows', { timeout: 120_000 }, () => {
   test('queries follow the calls, messages, timers and removals of another instance', async () => {
     await using site = new Site();
     await expectQueries((await start(site, '/two')).cluster, (await start(site, '/two')).cluster);
+  });
+
+  test('simultaneous queries each get their own page and count', async () => {
+    await using site = new Site();
+    await expectSimultaneousQueries((await start(site, '/simultaneous')).cluster);
+  });
+
+  test('each live page follows a change at each place', async () => {
+    await using site = new Site();
+    await expectLivePages((await start(site, '/live')).cluster, patient.timeoutMs);
   });
 
   test.for(Object.entries(cases).map(([name, run], at) => [name, run, at] as const))(

@@ -4,6 +4,7 @@ import { World } from '../../../../simulation/src/world/world.ts';
 import { limitDisk } from '../../../../simulation/test/sql/site.ts';
 import { defineDurableActor } from '../../../src/index.ts';
 import { storage } from '../ways.ts';
+import { expectLivePages, expectSimultaneousQueries } from './all-ranges.ts';
 import { cases, ranked } from './deploys.ts';
 import { expectQueries, openTickets, patient, store, ticketsModule } from './desk.ts';
 import { definitionAt } from './tickets.mjs';
@@ -29,6 +30,14 @@ test('queries follow calls, messages, timers and removals', () =>
     const { cluster } = await deploy(world, 'indexed');
     await expectQueries(cluster, cluster);
   }));
+
+test('simultaneous queries each get their own page and count', () =>
+  play(async (world) => expectSimultaneousQueries((await deploy(world, 'indexed')).cluster)));
+
+// A query that waits is repeated after some seconds anyway, which would hide that nothing has woken it.
+test('each live page follows a change at each place', { tags: ['slow'] }, () =>
+  play(async (world) => expectLivePages((await deploy(world, 'indexed')).cluster, 500)),
+);
 
 test.for(Object.entries(cases))('%s', { timeout: 60_000 }, ([, run]) =>
   play((world) => run((release) => deploy(world, release))),
