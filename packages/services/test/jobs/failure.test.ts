@@ -1,5 +1,5 @@
 /** What the caller learns of the things that tasks throw. */
-import { decodeValue, encodeValue } from '@quorate/core';
+import { CodedError, decodeValue, defineRejection, encodeValue } from '@quorate/core';
 import { expect, test } from 'vitest';
 import type { Failure } from '../../src/format/job-messages.ts';
 import { runAttempt } from '../../src/jobs/attempt.ts';
@@ -54,10 +54,19 @@ test('cycles, huge trees and getters that throw give a bounded failure', () => {
 });
 
 class Declined extends NonRetryableError {}
+const Refused = defineRejection<{ retryAfterMs?: number }>('REFUSED');
 
 test.each<[string, () => unknown, string]>([
   ['fail', () => Promise.reject(new Error('busy')), 'busy'],
   ['invalid', () => Promise.reject(new Declined('declined')), 'declined'],
+  ['invalid', () => Promise.reject(new Refused('refused')), 'refused'],
+  ['fail', () => Promise.reject(new Refused('later', { retryAfterMs: 0 })), 'later'],
+  ['fail', () => Promise.reject(Object.assign(new Refused('soon'), { retryAfterMs: 5 })), 'soon'],
+  [
+    'fail',
+    () => Promise.reject(new CodedError('ERR_COMMAND_FAILED', 'called', { code: 'REFUSED' })),
+    'called',
+  ],
   ['invalid', () => () => 0, 'its result cannot be stored'],
   ['invalid', () => 'x'.repeat(2 ** 20 + 1), 'its result cannot be stored'],
 ])('only a task that may succeed later is retried: %s, %s', async (type, run, message) => {
