@@ -9,7 +9,7 @@ import { root } from './workspace.js';
 const moved = {
   'consensus/dist/node/node-actor.js': 'cluster/dist/node/node-actor.js',
   'consensus/dist/node/trial-task.js': 'cluster/dist/node/trial-task.js',
-  'consensus/dist/store/node/engine-actor.js': 'cluster/dist/store/node/engine-actor.js',
+  'consensus/dist/store/node/engine-actor.js': 'cluster/dist/store/node/store-actor.js',
   'consensus/dist/store/node/replay-actor.js': 'cluster/dist/store/node/replay-actor.js',
   'consensus/dist/platform/handlers/handler-entry.js': 'consensus/dist/handlers/handler-entry.js',
   'consensus/dist/sql/database-machine.js': 'sql/dist/database-machine.js',

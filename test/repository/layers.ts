@@ -174,7 +174,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
         'actors/rows',
         'actors/definition.ts',
       ],
-      // These files and `replicated/` are the base of the other parts.
+      // These files, `turns/` and `replicated/` are the base of the other parts.
       actors: ['state', 'jobs'],
       workflows: ['actors', 'actors/definition.ts', 'actors/durable-actors.ts', 'client', 'jobs', 'watch'],
       'actors/thread': ['actors', 'state'],
@@ -229,7 +229,6 @@ export const layersIn: Readonly<Record<string, Layers>> = {
       processes: ['cluster', 'world'],
       machines: ['cluster', 'world', 'processes'],
       scenario: ['history', 'cluster'],
-      etcd: ['cluster', 'world'],
       world: ['cluster'],
     },
   },
@@ -279,7 +278,9 @@ export const mayImportInProtocols = [
 export const replicatedCode = [
   'packages/consensus/src/state/',
   'packages/sql/src/sql-',
+  'packages/services/src/actors/packed-state.ts',
   'packages/services/src/actors/replicated/',
+  'packages/services/src/actors/turns/',
   'packages/services/src/collections/',
   'packages/services/src/format/',
   'packages/services/src/machine.ts',

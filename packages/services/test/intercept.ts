@@ -39,7 +39,7 @@ export function intercepted(
   return {
     clock: client.clock,
     stopped: client.stopped,
-    isOnEtcd: client.isOnEtcd === true,
+    isOnStore: client.isOnStore === true,
     leaseSlackMs: client.leaseSlackMs ?? 0,
     members: (options) => client.members(options),
     async openGroup(name, options) {

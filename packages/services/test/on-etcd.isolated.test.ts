@@ -5,9 +5,10 @@ import { type ActorSource, defineServiceActor } from '@quorate/cluster';
 import { environmentOf } from '@quorate/cluster/groups/environment';
 import { defineStateMachine } from '@quorate/consensus';
 import { pause } from '@quorate/core/internal';
-import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
 import { PostgresStore } from '@quorate/storage/stores/postgres/postgres-store';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import type { SimulatedInstance } from '../../simulation/test/instances/instance.ts';
+import { type InstancesRun, simulateInstances } from '../../simulation/test/instances/simulate-instances.ts';
 import {
   AvailableKv,
   DurableActors,

@@ -15,7 +15,7 @@ import {
   frameTypeOf,
   frameTypes,
 } from '../../core/src/wire/frame.ts';
-import { simulateInstances } from '../../simulation/src/etcd/simulate-instances.ts';
+import { simulateInstances } from '../../simulation/test/instances/simulate-instances.ts';
 import { first, second } from '../../simulation/test/journal-versions.ts';
 import { Kv, servicesGroupName } from '../src/index.ts';
 import { builtInServices } from '../src/internal.ts';

@@ -4,10 +4,11 @@ import { Cluster } from '@quorate/cluster';
 import { defineStateMachine } from '@quorate/consensus';
 import { DurableActors, defineDurableActor } from '@quorate/services';
 import { builtInServices } from '@quorate/services/internal';
-import { type InstancesRun, type SimulatedInstance, simulateInstances } from '@quorate/simulation/internal';
 import { Database } from '@quorate/sql';
 import { databaseService } from '@quorate/sql/internal';
 import { expect, test } from 'vitest';
+import type { SimulatedInstance } from '../../simulation/test/instances/instance.ts';
+import { type InstancesRun, simulateInstances } from '../../simulation/test/instances/simulate-instances.ts';
 
 const cacheBytes = 32 * 1_024;
 /** So much may stay in the memory of a node. */

@@ -5,8 +5,6 @@ export { algorithmSource, loadAlgorithm, networkedAlgorithm } from './algorithms
 export { calmable } from './cluster/circumstances.ts';
 export { drawWeighted, oneOf, strikeKinds } from './cluster/fault-plan.ts';
 export { SimulatedDisk } from './cluster/simulated-disk.ts';
-export type { SimulatedInstance } from './etcd/instance.ts';
-export { type InstancesRun, simulateInstances } from './etcd/simulate-instances.ts';
 export type { History } from './history/history.ts';
 export { operationAt } from './history/history.ts';
 export { HistoryBuilder } from './history/history-event.ts';
@@ -16,13 +14,6 @@ export { HistoryRecorder } from './history/history-recorder.ts';
 export type { ValueTable } from './history/history-value.ts';
 export { NULL_VALUE, numberedKeys } from './history/history-value.ts';
 export { type MachinesResult, simulateMachines } from './machines/simulate-machines.ts';
-export {
-  interruptJoins,
-  interruptTakeover,
-  reloadProcesses,
-  simulateProcesses,
-  withWorkers,
-} from './processes/simulate-processes.ts';
 export { readScenario, rewriteScenario, scenarioNames } from './scenario/catalogue.ts';
 export { firstDifference, playTranscript } from './scenario/play.ts';
 export type { Transcript } from './scenario/transcript.ts';

@@ -96,7 +96,7 @@ export class App {
       memberModules: () => this.#network?.reports,
       isSelfContained: () => host().isSelfContained === true,
       loadTimeoutMs: () => (isInMemory === true ? undefined : startTimeoutMs),
-      isOnStore: () => this.isOnEtcd,
+      isOnStore: () => this.isOnStore,
       loadingNodes: (client) => this.#loadingNodes(client),
       isLoading: () => host().loadingNote !== undefined,
       algorithms: () => ({ protocols, isNetworked: host().tuning.isNetworked === true }),
@@ -160,8 +160,8 @@ export class App {
     return this.#network;
   }
 
-  get isOnEtcd(): boolean {
-    return this.#cluster.isOnEtcd === true;
+  get isOnStore(): boolean {
+    return this.#cluster.isOnStore === true;
   }
 
   get hasStarted(): boolean {

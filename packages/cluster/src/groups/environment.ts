@@ -113,7 +113,7 @@ export interface OwnProcess extends Pick<ActorSource, 'clock' | 'stopped'> {
   warn(message: string): void;
 }
 
-type Source = Pick<ActorSource, 'stopped' | 'environment' | 'isOnEtcd' | 'isNetworked' | 'leaseSlackMs'>;
+type Source = Pick<ActorSource, 'stopped' | 'environment' | 'isOnStore' | 'isNetworked' | 'leaseSlackMs'>;
 
 /** By the signal `stopped`, which may be all that a wrapper shares with its cluster. */
 const clusters = new WeakMap<AbortSignal, { cluster: Source; provided: Partial<Environment> }>();
@@ -128,13 +128,13 @@ export function provideEnvironment(cluster: Source, more: Partial<Environment>):
 /** Completes what a source states with what its cluster provides, and with the defaults. */
 export function environmentOf(source: Source): Environment {
   const { cluster = source, provided } = clusters.get(source.stopped) ?? {};
-  const { isOnEtcd = cluster.isOnEtcd === true, isNetworked = cluster.isNetworked } = source;
+  const { isOnStore = cluster.isOnStore === true, isNetworked = cluster.isNetworked } = source;
   return {
-    hasDisks: !isOnEtcd,
-    hasPeers: !isOnEtcd,
+    hasDisks: !isOnStore,
+    hasPeers: !isOnStore,
     sharesPaths: !isNetworked,
-    pausesLeases: isOnEtcd,
-    commandBytesMax: isOnEtcd ? storeCommandBytesMax : Number.POSITIVE_INFINITY,
+    pausesLeases: isOnStore,
+    commandBytesMax: isOnStore ? storeCommandBytesMax : Number.POSITIVE_INFINITY,
     leaseSlackMs: source.leaseSlackMs ?? cluster.leaseSlackMs ?? 0,
     hasRemoteMembers: provided?.ownMembers !== undefined,
     nonce: randomUUID,

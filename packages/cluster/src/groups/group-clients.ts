@@ -27,7 +27,7 @@ export interface GroupClientsParts {
   readonly members: () => readonly NodeId[];
   /** How many numbered groups there are. This and `tuning` are read whenever a client starts. */
   readonly groups: number;
-  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs' | 'isOnEtcd'>;
+  readonly tuning: Pick<ReplicaTuning, 'electionTimeoutMs' | 'heartbeatMs' | 'isOnStore'>;
   /** A fresh random string on each call. */
   readonly nonce: () => string;
   /** Further options for the client of a group. They override the defaults. */
@@ -149,7 +149,7 @@ export class GroupClients {
         backOffMs: tuning.heartbeatMs / 2,
         clusterNodes: members,
         opensLate: group >= groups,
-        ...(tuning.isOnEtcd === true && { limits: etcdSessionLimits }),
+        ...(tuning.isOnStore === true && { limits: etcdSessionLimits }),
         ...optionsOf?.(group),
         onRemoved: () => {
           context.stop();

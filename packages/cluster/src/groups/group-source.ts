@@ -32,7 +32,7 @@ export interface GroupSource {
   /** See `Cluster.leaseSlackMs`. Default 0. */
   readonly leaseSlackMs?: number;
   /** Whether etcd or PostgreSQL keeps the log, so that there is one node, without peers or a disk. Default false. */
-  readonly isOnEtcd?: boolean;
+  readonly isOnStore?: boolean;
   /** Only for what differs from the cluster that `stopped` belongs to. */
   readonly environment?: Partial<Capabilities>;
   /**

@@ -158,7 +158,7 @@ export class ClusterMonitor {
     const health = await this.#judge(options);
     // How many failures etcd tolerates depends on its own members, which an instance does not see.
     const { failuresTolerated: _, ...onEtcd } = health;
-    return this.#parts.app.isOnEtcd ? onEtcd : health;
+    return this.#parts.app.isOnStore ? onEtcd : health;
   }
 
   /** It looks again while there is time, as a call would wait for an election. */

@@ -56,7 +56,7 @@ export class BackgroundRunner {
           name,
           clock,
           signal,
-          isOneOfMany: groups.isOnEtcd,
+          isOneOfMany: groups.isOnStore,
           state: () => state.builtInState,
           version: () => state.version,
           findActors: (other) => groups.findActors(other, { signal }),

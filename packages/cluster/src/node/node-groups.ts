@@ -35,7 +35,7 @@ const loadWithinMs = 1_000;
 
 export class NodeGroups implements GroupSource {
   readonly clock: Clock;
-  readonly isOnEtcd: boolean;
+  readonly isOnStore: boolean;
   readonly environment: Partial<Capabilities>;
   readonly leaseSlackMs: number;
   readonly #node: NodeId;
@@ -53,8 +53,8 @@ export class NodeGroups implements GroupSource {
   ) {
     const { node, clock, random } = context;
     this.clock = clock;
-    this.isOnEtcd = tuning.isOnEtcd === true;
-    this.leaseSlackMs = this.isOnEtcd ? storeLeaseSlackMs : 0;
+    this.isOnStore = tuning.isOnStore === true;
+    this.leaseSlackMs = this.isOnStore ? storeLeaseSlackMs : 0;
     const nonce = (): string => `${random.next()} ${random.next()}`;
     this.environment = { nonce, sharesPaths: tuning.isNetworked !== true, ...(openRows && { openRows }) };
     this.#node = node;

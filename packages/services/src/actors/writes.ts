@@ -3,8 +3,8 @@
  * writes and its entry's in its thread, and through those in flight on the node.
  */
 import { SortedMap } from '@quorate/consensus';
+import { type PackedState, stateToBytes } from './packed-state.ts';
 import type { CollectionChanges } from './replicated/effects.ts';
-import { type PackedState, stateToBytes } from './replicated/packed-state.ts';
 import { type Bytes, keyAfter } from './replicated/pages/collection-keys.ts';
 
 /** A null value deletes the key. */

@@ -8,7 +8,7 @@ import { ActorCall, type CalledGroup, CallQueues } from '../actors/caller/call-q
 import { withKey } from '../actors/caller/keyed-calls.ts';
 import { readHeads, reindex } from '../actors/indexes/index-upkeep.ts';
 import { actorCommandKind, type CallCommand, indexedActorsVersion } from '../actors/message.ts';
-import { packState, stateToBytes } from '../actors/replicated/packed-state.ts';
+import { packState, stateToBytes } from '../actors/packed-state.ts';
 import { checkedRepair, lowestTag } from '../actors/replicated/repair.ts';
 import { checkName } from '../format/limits.ts';
 import type { ActorInspector, ShownActor } from './actor-inspector.ts';

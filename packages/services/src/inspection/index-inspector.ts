@@ -10,7 +10,7 @@ import { unpackPage } from '../actors/indexes/index-page.ts';
 import { readHeads } from '../actors/indexes/index-upkeep.ts';
 import { queryOf, rangeBehind } from '../actors/indexes/query-options.ts';
 import type { ActorGroup } from '../actors/message.ts';
-import { decodeState } from '../actors/replicated/packed-state.ts';
+import { decodeState } from '../actors/packed-state.ts';
 import { type Bytes, textOf } from '../actors/replicated/pages/bytes.ts';
 
 export interface ShownEntries {

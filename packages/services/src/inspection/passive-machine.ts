@@ -10,9 +10,9 @@ import type { WallTimeUser } from '@quorate/consensus/state/wall-time';
 import { invariant } from '@quorate/core';
 import { defineDurableActor, handlersOf } from '../actors/definition.ts';
 import { actorCommandKind, effectsVersion, laterEffectsVersions } from '../actors/message.ts';
+import { packState } from '../actors/packed-state.ts';
 import { createEffectMachine } from '../actors/replicated/effect-machine.ts';
 import { createMachine } from '../actors/replicated/machine.ts';
-import { packState } from '../actors/replicated/packed-state.ts';
 
 const noHandlers = handlersOf(defineDurableActor({ state: null, methods: {} }));
 

@@ -27,7 +27,7 @@ export async function findRunningActors(cluster: Cluster, limits: CallOptions): 
   const groups = await observer.namedGroups(limits);
   const unread: string[] = [];
   // On etcd the only node is in this process, and has to read each group first.
-  for (const group of cluster.isOnEtcd ? groups.filter(({ name, key }) => name === key) : []) {
+  for (const group of cluster.isOnStore ? groups.filter(({ name, key }) => name === key) : []) {
     if (environmentOf(cluster).moduleOf?.(group.key) === undefined) {
       if (!logsEffects(group.version)) {
         unread.push(group.name);

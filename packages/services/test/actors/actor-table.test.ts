@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { ActorTable, noTimers } from '../../src/actors/replicated/actor-table.ts';
-import { packState } from '../../src/actors/replicated/packed-state.ts';
+import { noTimers } from '../../src/actors/actor.ts';
+import { packState } from '../../src/actors/packed-state.ts';
+import { ActorTable } from '../../src/actors/replicated/actor-table.ts';
 
 test('a change in place leaves the rows of an earlier snapshot and the digest intact', () => {
   const table = new ActorTable();

@@ -13,9 +13,9 @@ import {
   overloaded,
   runAgain,
 } from '../../src/actors/message.ts';
+import type { PackedState } from '../../src/actors/packed-state.ts';
 import { decodeEffects, trafficAt } from '../../src/actors/replicated/effects.ts';
 import { loadMax } from '../../src/actors/replicated/message-queue.ts';
-import type { PackedState } from '../../src/actors/replicated/packed-state.ts';
 import { patched, patchOf } from '../../src/actors/replicated/patch.ts';
 import { defineDurableActor } from '../../src/index.ts';
 import { account } from './bank.ts';

@@ -3,8 +3,8 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { all, upTo } from '../../../core/test/sequences.ts';
-import { HandlerRun } from '../../src/actors/replicated/handler-run.ts';
 import { Scheduler } from '../../src/actors/replicated/scheduler.ts';
+import { HandlerRun } from '../../src/actors/turns/handler-run.ts';
 import { commandKind } from '../../src/format/message.ts';
 import { DurableActors, defineDurableActor, serviceStateMachines } from '../../src/index.ts';
 import { QueueClient } from '../../src/jobs/queue/queue-client.ts';

@@ -1,7 +1,7 @@
 /** The size of patches whose state has moved far. */
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
-import type { PackedState } from '../../src/actors/replicated/packed-state.ts';
+import type { PackedState } from '../../src/actors/packed-state.ts';
 import { patched, patchOf } from '../../src/actors/replicated/patch.ts';
 
 const random = seededRandom(1);

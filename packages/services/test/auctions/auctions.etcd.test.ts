@@ -11,5 +11,5 @@ test('on etcd, no accepted bid is lost, no late bid wins, and each auction creat
     if (backup !== undefined) await Cluster.restore(backup, storage);
     return [{ storage }, { storage }];
   };
-  await closeAuctions(deploy, { isOnEtcd: true });
+  await closeAuctions(deploy, { isOnStore: true });
 }, 300_000);

@@ -34,7 +34,7 @@ interface Stored {
 const polling = { timeout: patient.timeoutMs, interval: 150 };
 const perRound = 20;
 
-export async function closeAuctions(deploy: Deploy, { isOnEtcd = false } = {}): Promise<void> {
+export async function closeAuctions(deploy: Deploy, { isOnStore = false } = {}): Promise<void> {
   const run = new Run();
   const { folder } = run.children;
   const processes = await deploy(join(folder, 'first'));
@@ -47,18 +47,18 @@ export async function closeAuctions(deploy: Deploy, { isOnEtcd = false } = {}): 
   });
 
   // etcd orders the commands itself, so there is no algorithm to swap.
-  if (!isOnEtcd)
+  if (!isOnStore)
     await run.round('swap', async () => {
       await run.call('swap', 'multi-paxos');
       await expect.poll(() => run.call('algorithm'), polling).toBe('multi-paxos');
     });
 
   const swapped = (options: ClusterOptions): ClusterOptions =>
-    isOnEtcd ? options : { ...options, algorithm: 'multi-paxos' };
+    isOnStore ? options : { ...options, algorithm: 'multi-paxos' };
 
   await run.round('upgrade', async () => {
     // On etcd, killed instances would delay the upgrade by 10 s.
-    await run.endAll(isOnEtcd ? 'SIGTERM' : 'SIGKILL');
+    await run.endAll(isOnStore ? 'SIGTERM' : 'SIGKILL');
     await run.start(processes.map(swapped), 2);
   });
 

@@ -127,7 +127,7 @@ export async function startApp(world: World, { storage, shards }: Setting) {
 }
 
 export async function openServices(cluster: Cluster, shards?: number) {
-  const withPeers = <T>(open: () => Promise<T>) => (cluster.isOnEtcd ? (undefined as never) : open());
+  const withPeers = <T>(open: () => Promise<T>) => (cluster.isOnStore ? (undefined as never) : open());
   const kv = await Kv.open(cluster, { ...patient, ...(shards && { shards }) });
   const [locks, names, jobs, boxes, flows, db, group, files, available] = await Promise.all([
     Locks.open(cluster, { ...patient, ttlMs }),

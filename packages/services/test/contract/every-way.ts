@@ -56,7 +56,7 @@ export function testContract(deploy: Deploy): void {
     );
     await Promise.all(clusters.map((cluster) => cluster.ready(patient)));
     first = clusters[0] as Cluster;
-    if (processes.length > 1 && !first.isOnEtcd) {
+    if (processes.length > 1 && !first.isOnStore) {
       const { nodes, secret } = processes[0] as ClusterOptions;
       const target = (secret === undefined ? { directory } : { nodes, secret }) as ConnectOptions;
       clusters.push(await Cluster.connect({ ...target, ...patient }));
@@ -187,7 +187,7 @@ export function testContract(deploy: Deploy): void {
 
   test('files, AvailableKv and a transfer of leadership work, except on etcd', async () => {
     const transfer = () => caller.transferLeadership('b', patient);
-    if (caller.isOnEtcd) {
+    if (caller.isOnStore) {
       for (const call of [() => Files.open(caller), () => AvailableKv.open(caller), transfer])
         await expect(call()).rejects.toMatchObject(rejected);
       return;

@@ -1,11 +1,10 @@
 /** Runs a test of the contract on instances that share a simulated etcd. The test's nodes stand for etcd's members. */
 import { servicesGroupName } from '@quorate/services';
+import { noEtcdFaults, usualEtcdFaults } from '@quorate/simulation/internal';
 import {
   type InstancesRun,
-  noEtcdFaults,
   simulateInstances,
-  usualEtcdFaults,
-} from '@quorate/simulation/internal';
+} from '../../../simulation/test/instances/simulate-instances.ts';
 import { commandKind } from '../../src/format/message.ts';
 import counting, { openServicesGroup } from './counting-machine.ts';
 import { type ContractTest, patient, type TestClient, type TestCluster } from './test-cluster.ts';
@@ -103,7 +102,7 @@ function testClusterOf(run: InstancesRun): TestCluster {
 
 function addClient(run: InstancesRun): TestClient {
   const instance = run.add();
-  const { clock, stopped, isOnEtcd, leaseSlackMs } = instance;
+  const { clock, stopped, isOnStore, leaseSlackMs } = instance;
   const setStore = async (conditions: object): Promise<void> => {
     if (instance.process.store === undefined) await instance.started;
     Object.assign(instance.store, conditions);
@@ -111,7 +110,7 @@ function addClient(run: InstancesRun): TestClient {
   return {
     clock,
     stopped,
-    isOnEtcd,
+    isOnStore,
     leaseSlackMs,
     members: (options) => instance.members(options),
     openGroup: (name, options) => instance.openGroup(name, options),

@@ -45,7 +45,7 @@ export async function runOnThreads(
       },
       setMembers: (members) => cluster.reconfigure({ members }, patient),
       swapAlgorithm,
-      ...(!hasFaults && { disturb: async () => cluster.isOnEtcd || swapAlgorithm() }),
+      ...(!hasFaults && { disturb: async () => cluster.isOnStore || swapAlgorithm() }),
       leapWallClocks: async () => undefined,
     });
   } finally {
@@ -81,7 +81,7 @@ type OpenedGroup = Awaited<ReturnType<GroupSource['openGroup']>>;
 class GatedClient implements TestClient {
   readonly clock: Clock;
   readonly stopped: AbortSignal;
-  readonly isOnEtcd: boolean;
+  readonly isOnStore: boolean;
   readonly leaseSlackMs: number;
   readonly #cluster: Cluster;
   readonly #open: (name: string, options: object) => Promise<OpenedGroup>;
@@ -98,7 +98,7 @@ class GatedClient implements TestClient {
     this.#cluster = cluster;
     this.#open = open;
     this.stopped = stopped;
-    this.isOnEtcd = cluster.isOnEtcd;
+    this.isOnStore = cluster.isOnStore;
     this.leaseSlackMs = cluster.leaseSlackMs;
     this.clock = {
       ...cluster.clock,

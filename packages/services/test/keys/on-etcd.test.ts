@@ -1,8 +1,8 @@
 // @module-tag slow
 /** Expiring keys on instances that share a simulated etcd. */
 import { Kv, serviceStateMachines } from '@quorate/services';
-import { simulateInstances } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
+import { simulateInstances } from '../../../simulation/test/instances/simulate-instances.ts';
 import { take } from '../calm-cluster.ts';
 import { patient } from '../contract/test-cluster.ts';
 

@@ -18,7 +18,7 @@ test('an app without rows loads none of their code', () => {
   const marks = ['actor_states', 'connectionsDefault', 'RoundQueue', 'namesOfLog'];
   const marksIn = (code: string) => marks.filter((mark) => code.includes(mark));
   expect(
-    marksIn(codeOf('cluster/dist/index', 'services/dist/index', 'cluster/dist/store/node/engine-actor')),
+    marksIn(codeOf('cluster/dist/index', 'services/dist/index', 'cluster/dist/store/node/store-actor')),
   ).toEqual([]);
   expect(
     marksIn(

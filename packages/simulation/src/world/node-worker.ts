@@ -1,7 +1,7 @@
 /** The simulated worker of a node. It runs the real control plane, and lets a run look at the replicas. */
 
 import type { Platform } from '@quorate/cluster/platform/platform';
-import type { EngineReplica } from '@quorate/cluster/store/node/engine-replica';
+import type { StoreReplica } from '@quorate/cluster/store/node/store-replica';
 import type { ReplicaTuning } from '@quorate/consensus';
 import { nodeActorName } from '@quorate/consensus/format/names';
 import type { OpenedReplica } from '@quorate/consensus/replica/open-replica';
@@ -15,7 +15,7 @@ export interface NodeProbes {
   readonly tuning?: Partial<ReplicaTuning> | undefined;
   /** Called when a node cannot be opened, or has stopped permanently. */
   readonly onFailure?: (error: unknown) => void;
-  readonly onEtcdReplica?: (group: number, replica: EngineReplica) => void;
+  readonly onEtcdReplica?: (group: number, replica: StoreReplica) => void;
 }
 
 interface NodeWorkerParts extends NodeProbes {
@@ -128,7 +128,7 @@ export class NodeWorker implements NodeThread {
     if ('seen' in argument)
       return {
         ...tuned,
-        onOpened: (group: number, replica: EngineReplica) => {
+        onOpened: (group: number, replica: StoreReplica) => {
           this.states.set(group, replica.state);
           onEtcdReplica?.(group, replica);
         },

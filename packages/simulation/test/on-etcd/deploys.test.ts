@@ -2,7 +2,7 @@
 /** Canaries and short-lived instances on etcd. */
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
-import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import { type InstancesRun, simulateInstances } from '../instances/simulate-instances.ts';
 import { atWrite, failureOf, keys, patient, snapshotsIn, tuning } from './ledger.ts';
 
 /** A negative amount costs the fee. */

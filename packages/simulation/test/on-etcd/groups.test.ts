@@ -1,8 +1,8 @@
 /** Named groups on etcd. */
 import { expect, test } from 'vitest';
 import { keysOf } from '../../../storage/src/stores/keys.ts';
-import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/instance.ts';
-import { simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import { type SimulatedInstance, simulatedPrefix } from '../instances/instance.ts';
+import { simulateInstances } from '../instances/simulate-instances.ts';
 import { atWrite, failureOf, keys, type Ledger, ledger, patient, tuning } from './ledger.ts';
 
 const options = { seed: 1, stateMachines: { ledger }, tuning };

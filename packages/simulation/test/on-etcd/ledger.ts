@@ -2,8 +2,8 @@
 import { defineStateMachine } from '@quorate/consensus';
 import { decodeSnapshots, type SnapshotInfo } from '../../../cluster/src/store/format/values.ts';
 import { keysOf } from '../../../storage/src/stores/keys.ts';
-import { type SimulatedInstance, simulatedPrefix } from '../../src/etcd/instance.ts';
-import type { InstancesRun } from '../../src/etcd/simulate-instances.ts';
+import { type SimulatedInstance, simulatedPrefix } from '../instances/instance.ts';
+import type { InstancesRun } from '../instances/simulate-instances.ts';
 
 export const patient = { timeoutMs: 120_000 };
 export const keys = keysOf(simulatedPrefix);

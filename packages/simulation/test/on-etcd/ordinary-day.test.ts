@@ -2,8 +2,8 @@
 /** What an instance costs while it loads, idles, and takes single calls, on both stores. */
 import { defineStateMachine } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
-import type { SimulatedInstance } from '../../src/etcd/instance.ts';
-import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import type { SimulatedInstance } from '../instances/instance.ts';
+import { type InstancesRun, simulateInstances } from '../instances/simulate-instances.ts';
 import { failureOf, type Ledger, ledger, patient, write } from './ledger.ts';
 
 /** A counter without a digest, whose commands each take this long. */

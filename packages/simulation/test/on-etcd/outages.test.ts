@@ -3,8 +3,8 @@
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { decodeIdentity, encodeJson } from '../../../cluster/src/store/format/values.ts';
-import { simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import { noEtcdFaults } from '../../src/world/simulated-store.ts';
+import { simulateInstances } from '../instances/simulate-instances.ts';
 import { failureOf, keys, type Ledger, ledger, ledgerWith, patient, read, tuning, write } from './ledger.ts';
 
 const options = { seed: 1, stateMachine: ledger, tuning };

@@ -3,8 +3,8 @@
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { chunkKey, chunksOf } from '../../../storage/src/stores/keys.ts';
-import type { SimulatedInstance } from '../../src/etcd/instance.ts';
-import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import type { SimulatedInstance } from '../instances/instance.ts';
+import { type InstancesRun, simulateInstances } from '../instances/simulate-instances.ts';
 import {
   atWrite,
   failureOf,

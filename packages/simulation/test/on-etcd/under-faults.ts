@@ -1,8 +1,8 @@
 /** Instances write to a ledger and read it while etcd, their links and their processes fail. */
 import assert from 'node:assert/strict';
-import type { SimulatedInstance } from '../../src/etcd/instance.ts';
-import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import { noEtcdFaults, usualEtcdFaults } from '../../src/world/simulated-store.ts';
+import type { SimulatedInstance } from '../instances/instance.ts';
+import { type InstancesRun, simulateInstances } from '../instances/simulate-instances.ts';
 import { keys, type Ledger, ledgerWith, patient, read, snapshotsIn, tuning } from './ledger.ts';
 
 const stateMachine = ledgerWith({ isTimed: true });

@@ -3,9 +3,9 @@
 import { defineStateMachine } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { decodeGate } from '../../../cluster/src/store/format/values.ts';
-import type { SimulatedInstance } from '../../src/etcd/instance.ts';
-import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
 import { usualEtcdFaults } from '../../src/world/simulated-store.ts';
+import type { SimulatedInstance } from '../instances/instance.ts';
+import { type InstancesRun, simulateInstances } from '../instances/simulate-instances.ts';
 import { first, second, third } from '../journal-versions.ts';
 import { atWrite, failureOf, keys, patient, snapshotsIn } from './ledger.ts';
 

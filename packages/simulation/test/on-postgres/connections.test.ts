@@ -1,7 +1,7 @@
 // @module-tag slow
 /** How an instance renews its connection to PostgreSQL. */
 import { expect, test } from 'vitest';
-import { simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import { simulateInstances } from '../instances/simulate-instances.ts';
 import { ledger, read, write } from '../on-etcd/ledger.ts';
 
 test('a connection is replaced each minute, but stays in use while no new one can be made', () =>

@@ -1,8 +1,8 @@
 /** Instances take tokens while their PostgreSQL restarts, fails over and loses commits. */
 import assert from 'node:assert/strict';
 import { defineStateMachine } from '@quorate/consensus';
-import type { SimulatedInstance } from '../../src/etcd/instance.ts';
-import { type InstancesRun, simulateInstances } from '../../src/etcd/simulate-instances.ts';
+import type { SimulatedInstance } from '../instances/instance.ts';
+import { type InstancesRun, simulateInstances } from '../instances/simulate-instances.ts';
 import { patient, tuning } from '../on-etcd/ledger.ts';
 
 /** The token of a command is its position, as that of a lock follows from it. */

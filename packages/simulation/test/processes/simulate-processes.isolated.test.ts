@@ -13,7 +13,7 @@ import {
   reloadProcesses,
   simulateProcesses,
   withWorkers,
-} from '../../src/internal.ts';
+} from './simulate-processes.ts';
 
 describe.each(
   oneInCi(

@@ -175,7 +175,7 @@ export class StoreHost extends ThreadHost implements Host {
       // Below the limit of the start, so that a module that does not load is reported as the cause.
       loadWithinMs: 0.9 * startTimeoutMs,
     };
-    const actor = new URL('../../store/node/engine-actor.js', import.meta.url);
+    const actor = new URL('../../store/node/store-actor.js', import.meta.url);
     await this.spawnNode(localNodeName, actor, argument);
     this.parts.app.clients.watch(localNodeName);
   }

@@ -21,13 +21,13 @@ import { keysOf } from '@quorate/storage/stores/keys';
 import { localNodeName } from '../../format/on-store.ts';
 import { foundingEpoch } from '../format/values.ts';
 import { openGroup, type Prefix } from '../log/open-prefix.ts';
+import { GroupScratch, type ScratchDisk } from './scratch.ts';
 import {
-  EngineReplica,
-  type EngineReplicaParts,
   rejectChange,
   type SharedReplicaParts,
-} from './engine-replica.ts';
-import { GroupScratch, type ScratchDisk } from './scratch.ts';
+  StoreReplica,
+  type StoreReplicaParts,
+} from './store-replica.ts';
 
 /** What all slots of an instance share. */
 export interface SharedSlotParts extends SharedReplicaParts {
@@ -40,7 +40,7 @@ export interface SharedSlotParts extends SharedReplicaParts {
   readonly retrying: <T>(work: () => Promise<T>) => Promise<T>;
   /** Lets a checker look inside. It is called again if the group is loaded again. */
   readonly onOpened?:
-    | ((group: number, replica: EngineReplica, entry: CatalogEntry | undefined) => void)
+    | ((group: number, replica: StoreReplica, entry: CatalogEntry | undefined) => void)
     | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface GroupSlotParts extends SharedSlotParts {
   readonly entry: CatalogEntry | undefined;
   readonly prefix: Promise<Prefix>;
   readonly machine: Promise<StateMachineDefinition>;
-  readonly onCurrent?: (replica: EngineReplica) => void;
+  readonly onCurrent?: (replica: StoreReplica) => void;
   readonly onFailure?: (error: unknown) => void;
 }
 
@@ -63,7 +63,7 @@ export class GroupSlot {
   readonly #parts: GroupSlotParts;
   readonly #watchers = new StatusWatchers(() => this.status());
   readonly #handled = new HandledRequests();
-  #replica: EngineReplica | undefined;
+  #replica: StoreReplica | undefined;
   /** The epoch and the reign of the last replica. A client ignores a status with lower ones. */
   #last = { epoch: 1, reign: 0 as Reign };
   #failure: ReplicaStatus['failure'];
@@ -82,7 +82,7 @@ export class GroupSlot {
   }
 
   /** Undefined before it is open, and after it has stopped. */
-  get replica(): EngineReplica | undefined {
+  get replica(): StoreReplica | undefined {
     return this.#replica;
   }
 
@@ -157,7 +157,7 @@ export class GroupSlot {
     answerAsStopped(message, from, this.#watchers);
   }
 
-  async #open(again?: EngineReplicaParts['again']): Promise<void> {
+  async #open(again?: StoreReplicaParts['again']): Promise<void> {
     const { group } = this;
     const { clock, random } = this.#context;
     const { store, instances, prefixName, entry, retrying, onOpened, onCurrent } = this.#parts;
@@ -170,7 +170,7 @@ export class GroupSlot {
     const { scratchDisk } = this.#parts;
     const usesDisk = scratchDisk !== undefined && this.#damages < damagesMax;
     this.#scratch = usesDisk ? new GroupScratch(scratchDisk, (error) => replica.fail(error)) : undefined;
-    const replica: EngineReplica = new EngineReplica({
+    const replica: StoreReplica = new StoreReplica({
       ...this.#parts,
       ...opened,
       group,

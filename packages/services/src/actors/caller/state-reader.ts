@@ -21,8 +21,8 @@ import {
 } from '../message.ts';
 import type { Unconverted } from '../migrations.ts';
 import { describeMissingField } from '../missing-field.ts';
+import { decodeState } from '../packed-state.ts';
 import { Defaults } from '../replicated/defaults.ts';
-import { decodeState } from '../replicated/packed-state.ts';
 import { ActorCall, type CallQueues } from './call-queue.ts';
 import type { SharedViews } from './shared-views.ts';
 

@@ -3,8 +3,8 @@
  * depend on it: a change that rests on a wrong expectation names a tag that its actor does not have.
  */
 
+import type { Actor } from '../actor.ts';
 import type { Load } from '../message.ts';
-import type { Actor } from '../replicated/actor-table.ts';
 import type { Effects } from '../replicated/effects.ts';
 import type { Writes } from '../writes.ts';
 

@@ -2,8 +2,9 @@
  * The timers whose last run has hit a limit. Such a run is expensive and likely to fail again, so calls do not repeat it.
  * Nothing is stored about them: another proposer, which may have corrected code, finds out by one run of its own.
  */
+
+import type { Actor } from '../actor.ts';
 import { describeHandler } from '../handlers.ts';
-import type { Actor } from '../replicated/actor-table.ts';
 import type { TimerLimit } from '../thread/exchange.ts';
 
 interface LimitedTimer extends TimerLimit {

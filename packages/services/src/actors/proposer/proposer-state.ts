@@ -1,7 +1,7 @@
 /** What a proposer reads of the stored actors. It is all that a place has to provide in order to keep them. */
 import type { WallTime } from '../../state/wall-time.ts';
+import type { Actor } from '../actor.ts';
 import type { Message } from '../message.ts';
-import type { Actor } from '../replicated/actor-table.ts';
 import type { GroupState } from '../replicated/group-state.ts';
 import type { StoredRows } from '../replicated/pages/collections.ts';
 import type { Question } from '../thread/actor-collections.ts';

@@ -2,7 +2,7 @@
  * The defaults of the top-level fields that releases of the app have had, by their number of migrations. An actor that
  * was not used under a release gets them later, so the input of a migration does not depend on when it was last used.
  */
-import { type PackedState, stateFromBytes, stateToBytes } from './packed-state.ts';
+import { type PackedState, stateFromBytes, stateToBytes } from '../packed-state.ts';
 
 /** A stored format, in effects and snapshots. Null says that code without the field has created an actor since. */
 export type DefaultRow = readonly [migrations: number, field: string, value: Uint8Array | null];

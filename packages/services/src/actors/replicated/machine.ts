@@ -5,15 +5,15 @@ import { keepsDictionaries } from '@quorate/consensus/format/level';
 import type { BuiltIn } from '@quorate/consensus/state/built-in';
 import { builtInKey, checkCommandKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { messageOf, optionInvalid } from '@quorate/core';
+import type { Actor } from '../actor.ts';
 import type { Handlers } from '../handlers.ts';
 import { backfilledOf } from '../indexes/index-head.ts';
 import { type ActorCommand, type ActorQuery, actorCommandKind } from '../message.ts';
+import { type PackedState, packState, unpackState } from '../packed-state.ts';
 import { isWorkflow } from '../workflow-marks.ts';
-import type { Actor } from './actor-table.ts';
 import { checkCommand, moverOf } from './command-shapes.ts';
 import { GroupState } from './group-state.ts';
 import { countsOf, countTroubledRuns } from './inspection.ts';
-import { type PackedState, packState, unpackState } from './packed-state.ts';
 import { Scheduler } from './scheduler.ts';
 
 export type ActorMachine<Command = ActorCommand, Time = Scheduler> = StateMachine<

@@ -1,5 +1,5 @@
 /** The difference between two states, so that a small change to a large actor makes a small entry. */
-import { type PackedState, stateFromBytes, stateToBytes } from './packed-state.ts';
+import { type PackedState, stateFromBytes, stateToBytes } from '../packed-state.ts';
 
 /** The whole state, or its parts in order: new bytes, and ranges of the former state. */
 export type Patch = Uint8Array | readonly (Uint8Array | readonly [from: number, to: number])[];

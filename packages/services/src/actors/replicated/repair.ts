@@ -3,9 +3,9 @@ import { integer, schemaViolation } from '@quorate/core';
 import { checkName, checkWhole } from '../../format/limits.ts';
 import { valueBytesMax } from '../../format/value.ts';
 import type { Repair } from '../message.ts';
+import { decodeState } from '../packed-state.ts';
 import type { Actors } from './actor-table.ts';
 import { type Change, tagOf } from './effects.ts';
-import { decodeState } from './packed-state.ts';
 
 /** The lower tags have other meanings. */
 export const lowestTag = 2;

@@ -1,7 +1,7 @@
 /** The parts of collections that a read gets together with the state. */
 import { batchBytesMax } from '../../state/batch.ts';
 import { type SliceRange, type StoredSlice, slicesMax } from '../message.ts';
-import { stateToBytes } from './packed-state.ts';
+import { stateToBytes } from '../packed-state.ts';
 import { rowBytes, type StoredRows } from './pages/collections.ts';
 
 /** A character of a key may take two bytes in the answer. */

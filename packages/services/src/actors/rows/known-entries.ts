@@ -2,8 +2,8 @@
 
 import type { RowCollections, RowSpan } from '@quorate/cluster/store/format/row-contents';
 import { SortedMap } from '@quorate/consensus';
+import type { PackedState } from '../packed-state.ts';
 import type { StoredCollections } from '../proposer/proposer-state.ts';
-import type { PackedState } from '../replicated/packed-state.ts';
 import { type Bytes, beyond, textKey } from '../replicated/pages/bytes.ts';
 import { keyAfter } from '../replicated/pages/collection-keys.ts';
 import { noRows, type RowPage, rowBytes, type StoredRows } from '../replicated/pages/collections.ts';

@@ -1,5 +1,5 @@
 /** A collection as it was before a request, which the handler thread reads by asking its node. */
-import type { PackedState } from '../replicated/packed-state.ts';
+import type { PackedState } from '../packed-state.ts';
 import type { Bytes } from '../replicated/pages/collection-keys.ts';
 import type { Page, Presence, Rows } from '../writes.ts';
 

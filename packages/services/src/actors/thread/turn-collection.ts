@@ -3,7 +3,7 @@ import { checkOptionNames } from '@quorate/consensus/client/waiting-call';
 import { isRecord } from '@quorate/core/internal';
 import { checkWhole, invalid } from '../../format/limits.ts';
 import type { Collection } from '../collection.ts';
-import { packState, unpackState } from '../replicated/packed-state.ts';
+import { packState, unpackState } from '../packed-state.ts';
 import {
   type Bytes,
   boundsIn,

@@ -3,13 +3,14 @@ import { indexStatus } from '@quorate/cluster/store/format/row-indexes';
 import type { NotYet } from '@quorate/consensus';
 import { expect, test } from 'vitest';
 import { TopicIndex } from '../../../../consensus/src/replica/topic-index.ts';
+import { noTimers } from '../../../src/actors/actor.ts';
 import { type Index, indexesOf, recordIn } from '../../../src/actors/indexes/declared-index.ts';
 import { digestOf, unpackPage } from '../../../src/actors/indexes/index-page.ts';
 import { queryOf } from '../../../src/actors/indexes/query-options.ts';
 import { TreeIndexes } from '../../../src/actors/indexes/tree-indexes.ts';
-import { ActorTable, noTimers } from '../../../src/actors/replicated/actor-table.ts';
+import { packState } from '../../../src/actors/packed-state.ts';
+import { ActorTable } from '../../../src/actors/replicated/actor-table.ts';
 import { Defaults } from '../../../src/actors/replicated/defaults.ts';
-import { packState } from '../../../src/actors/replicated/packed-state.ts';
 import { u32 } from '../../../src/actors/replicated/pages/bytes.ts';
 import { Tree } from '../../../src/actors/replicated/pages/tree.ts';
 

@@ -5,10 +5,10 @@ import { runInNewContext } from 'node:vm';
 import { NodeCache } from '@quorate/consensus/state/pages/node-cache';
 import { Pages } from '@quorate/consensus/state/pages/pages';
 import { expect, test, vi } from 'vitest';
+import { packState } from '../../../src/actors/packed-state.ts';
 import { GroupState } from '../../../src/actors/replicated/group-state.ts';
 import { Inbox } from '../../../src/actors/replicated/inbox.ts';
 import { messageFrom } from '../../../src/actors/replicated/message-queue.ts';
-import { packState } from '../../../src/actors/replicated/packed-state.ts';
 import { TreeShelves } from '../../../src/actors/replicated/pages/shelves.ts';
 
 setFlagsFromString('--expose-gc');

@@ -1,7 +1,7 @@
 /** The rows of all collections. Each has a number that is never reused, so dropping one only notes it as garbage. */
-import type { Actor } from '../actor-table.ts';
+import type { Actor } from '../../actor.ts';
+import { type PackedState, stateFromBytes } from '../../packed-state.ts';
 import type { CollectionChanges } from '../effects.ts';
-import { type PackedState, stateFromBytes } from '../packed-state.ts';
 import { beyond, u64 } from './bytes.ts';
 import type { Bytes } from './collection-keys.ts';
 import { area } from './rows.ts';

@@ -1,5 +1,6 @@
 /** The actors that have timers, in the order of their next runs, and those of them whose timer has failed. */
-import { type Actor, type Actors, hasFailedTimer, wakeTimeOf } from '../actor-table.ts';
+import type { Actor } from '../../actor.ts';
+import { type Actors, hasFailedTimer, wakeTimeOf } from '../actor-table.ts';
 import { type Bytes, beyond, fromU64, textKey, textOf, u64 } from './bytes.ts';
 import { area } from './rows.ts';
 import type { TreeShelves } from './shelves.ts';

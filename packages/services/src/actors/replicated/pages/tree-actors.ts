@@ -1,15 +1,14 @@
 /** The actors of a group in a tree. It behaves as `ActorTable` does, and has the same digest. */
+import { type Actor, noTimers } from '../../actor.ts';
+import type { PackedState } from '../../packed-state.ts';
 import {
-  type Actor,
   type ActorRow,
   type Actors,
   changesRevision,
-  noTimers,
   restoredActor,
   type StoredActor,
   stored,
 } from '../actor-table.ts';
-import type { PackedState } from '../packed-state.ts';
 import { BusyRows } from './busy-rows.ts';
 import { type Bytes, fromU32, u32 } from './bytes.ts';
 import { packRow, unpackRow } from './rows.ts';

@@ -1,9 +1,9 @@
 /** The actors after each committed change, as the replicas store them. A *moment* is a position in this list. */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { QueryPage } from '../../../../src/actors/indexes/query-options.ts';
+import { unpackState } from '../../../../src/actors/packed-state.ts';
 import { migrationsOf } from '../../../../src/actors/replicated/actor-table.ts';
 import { GroupState } from '../../../../src/actors/replicated/group-state.ts';
-import { unpackState } from '../../../../src/actors/replicated/packed-state.ts';
 import { replace } from '../../../replace.ts';
 import type { State } from './releases.ts';
 import { type Actors, type Answer, isBroken, type Key, type Question, scan } from './scan.ts';

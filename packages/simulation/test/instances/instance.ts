@@ -2,15 +2,15 @@
 import { setMaxListeners } from 'node:events';
 import type { ActorSource, Cluster, ClusterOptions, Group, ServiceActorDefinition } from '@quorate/cluster';
 import { localNodeName, storeLeaseSlackMs } from '@quorate/cluster/format/on-store';
-import type { EngineReplica } from '@quorate/cluster/store/node/engine-replica';
+import type { StoreReplica } from '@quorate/cluster/store/node/store-replica';
 import type { StateMachineDefinition } from '@quorate/consensus';
 import type { AnyDefinition } from '@quorate/consensus/state-machine';
 import { CodedError, invariant } from '@quorate/core';
-import type { Machine } from '../world/machine.ts';
-import type { NodeProbes } from '../world/node-worker.ts';
-import type { Process, ProcessOptions } from '../world/process.ts';
-import { simulatedPostgresUrl } from '../world/simulated-postgres.ts';
-import type { SimulatedStore } from '../world/simulated-store.ts';
+import type { Machine } from '../../src/world/machine.ts';
+import type { NodeProbes } from '../../src/world/node-worker.ts';
+import type { Process, ProcessOptions } from '../../src/world/process.ts';
+import { simulatedPostgresUrl } from '../../src/world/simulated-postgres.ts';
+import type { SimulatedStore } from '../../src/world/simulated-store.ts';
 
 /** The options of `Cluster.start`, with definitions in place of modules. */
 export interface InstanceOptions<D extends AnyDefinition = AnyDefinition>
@@ -36,12 +36,12 @@ export class SimulatedInstance<D extends AnyDefinition = StateMachineDefinition>
   readonly clock: Process['clock'];
   readonly warnings: string[];
   readonly isNetworked = true;
-  readonly isOnEtcd = true;
+  readonly isOnStore = true;
   readonly leaseSlackMs = storeLeaseSlackMs;
   /** The `node-failed` events, as code and message. */
   readonly failures: string[] = [];
   /** The replicas that it has opened, by group, including those that have stopped since. */
-  readonly replicas = new Map<number, EngineReplica>();
+  readonly replicas = new Map<number, StoreReplica>();
   readonly started: Promise<Cluster<D>>;
   readonly #options: InstanceOptions<D>;
   readonly #modules: Record<string, unknown> = {};

@@ -67,7 +67,7 @@ export interface SharedReplicaParts extends Pick<GateUpgradeParts, 'isTool' | 'u
   readonly finishWithinMs: number;
 }
 
-export interface EngineReplicaParts extends SharedReplicaParts, OpenedGroup {
+export interface StoreReplicaParts extends SharedReplicaParts, OpenedGroup {
   readonly group: number;
   readonly keys: Keys;
   readonly prefix: Prefix;
@@ -97,13 +97,13 @@ const markAttemptsMax = 3;
 /** How long a deadline in wall time is left to the writer of the last record. */
 const standByMsMin = 200;
 
-export class EngineReplica {
+export class StoreReplica {
   readonly state: ReplicatedState;
   readonly proposals: Proposals;
   readonly reads: Reads;
   /** See `Replica.onProgress`. A lost connection only delays calls, so it is not reported. */
   onProgress: ((leads: boolean) => void) | undefined;
-  readonly #parts: EngineReplicaParts;
+  readonly #parts: StoreReplicaParts;
   readonly #feed: RecordFeed;
   readonly #log: SharedLog;
   readonly #order: LogOrder;
@@ -123,7 +123,7 @@ export class EngineReplica {
   #isStopped = false;
   #onStopped: (() => void) | undefined;
 
-  constructor(parts: EngineReplicaParts) {
+  constructor(parts: StoreReplicaParts) {
     const { clock, random, state, store, group, tuning, watchers } = parts;
     const node = localNodeName;
     const clients = new WaitingClients();

@@ -1,5 +1,5 @@
 /** The scripts that are played on a shared directory: the faults of a seed, interrupted takeovers and joins, and a reload. */
-import { drawWeighted, oneOf } from '../cluster/fault-plan.ts';
+import { drawWeighted, oneOf } from '../../src/cluster/fault-plan.ts';
 import { type ProcessesOptions, ProcessesRun } from './processes-run.ts';
 
 const strikeWeights = [

@@ -1,6 +1,6 @@
 /**
  * Assembles the only node of an instance on a given store: its groups, its service actors and its reports. A worker thread
- * (`engine-actor.ts`) and the simulation both run it.
+ * (`store-actor.ts`) and the simulation both run it.
  */
 
 import { clientNodeName } from '@quorate/consensus/format/names';
@@ -29,16 +29,16 @@ import { breakWarning, floorAt } from '../log/breaks.ts';
 import { openPrefix, type Prefix, requireOwnCluster, requireSameHome } from '../log/open-prefix.ts';
 import { SeenRecord } from '../log/seen-record.ts';
 import type { NodeRows } from '../rows/node-rows.ts';
-import { EngineGroups } from './engine-groups.ts';
-import { describeLoading, instancesOf, metricsOf, rolesOf } from './engine-reports.ts';
 import type { SharedSlotParts } from './group-slot.ts';
 import { InstanceClocks } from './instance-clocks.ts';
 import { Instances } from './instances.ts';
 import { noDisk } from './no-disk.ts';
 import { scratchDiskOf } from './scratch.ts';
+import { StoreGroups } from './store-groups.ts';
+import { describeLoading, instancesOf, metricsOf, rolesOf } from './store-reports.ts';
 import { isTemporary, WatchedStore } from './watched-store.ts';
 
-export interface EngineNodeOptions
+export interface StoreNodeOptions
   extends Pick<
     SharedSlotParts,
     'onOpened' | 'nonce' | 'acceptReplayedState' | 'finishWithinMs' | 'isTool' | 'upgradeDelayMs'
@@ -70,17 +70,17 @@ const retryMsMax = 1_000;
 /** A larger difference between the log's time and the wall clock is reported. */
 const skewMsMax = 10_000;
 
-export class EngineNode {
+export class StoreNode {
   readonly services: ServiceHost;
   readonly #context: ActorContext;
   readonly #surveyor = new Surveyor();
-  readonly #options: EngineNodeOptions;
+  readonly #options: StoreNodeOptions;
   readonly #store: WatchedStore;
   readonly #writer: string;
   readonly #instances: Instances;
   readonly #clocks: InstanceClocks;
   readonly #memory: MemoryGuard | undefined;
-  readonly #groups: EngineGroups;
+  readonly #groups: StoreGroups;
   readonly #stopping = new AbortController();
   /** Resolves with the id of the data when group 0 has caught up. */
   readonly #opened: Promise<string>;
@@ -90,7 +90,7 @@ export class EngineNode {
   #isSkewed = false;
   #isTrimming = false;
 
-  constructor(context: ActorContext, options: EngineNodeOptions) {
+  constructor(context: ActorContext, options: StoreNodeOptions) {
     const { clock, timers } = context;
     const { tuning, loadMachine, name } = options;
     const keys = keysOf(options.prefix);
@@ -132,7 +132,7 @@ export class EngineNode {
     // After a restart of the thread nothing waits for it, and the status of group 0 has the error.
     this.#opened.catch(() => undefined);
     const budgets = new NodeBudgets(clock);
-    this.#groups = new EngineGroups(context, {
+    this.#groups = new StoreGroups(context, {
       ...options,
       ...settle,
       onOpened: (group, replica, entry) => {

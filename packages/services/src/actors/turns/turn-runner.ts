@@ -3,6 +3,7 @@ import { messageOf } from '@quorate/core';
 import { checkName } from '../../format/limits.ts';
 import { fromStored, toStored } from '../../format/value.ts';
 import type { WallTime } from '../../state/wall-time.ts';
+import { type Actor, noTimers, type PendingTimer } from '../actor.ts';
 import { type Handler, type HandlerKind, type Handlers, lookUp } from '../handlers.ts';
 import {
   AwaitedUpgrade,
@@ -12,11 +13,10 @@ import {
   timeNotAgreed,
   timersBehind,
 } from '../message.ts';
+import type { PackedState } from '../packed-state.ts';
 import { overLimit } from '../turn-size.ts';
 import { setsRows } from '../writes.ts';
-import { type Actor, noTimers, type PendingTimer } from './actor-table.ts';
 import { HandlerRun, type Outcome } from './handler-run.ts';
-import type { PackedState } from './packed-state.ts';
 
 // With a `version`, these numbers decide the state after each entry, so they never change.
 const retryAfterMs = 60_000;

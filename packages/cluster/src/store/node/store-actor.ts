@@ -1,4 +1,4 @@
-/** The actor of an instance's node in its worker thread: provides the store and the app's modules to `engine-node.ts`. */
+/** The actor of an instance's node in its worker thread: provides the store and the app's modules to `store-node.ts`. */
 
 import type { MachineMessage, SpawnMessage } from '@quorate/consensus/format/node-message';
 import { HandlerPool } from '@quorate/consensus/handlers/handler-pool';
@@ -11,7 +11,7 @@ import { hasType, requireApp } from '../../node/run-node.ts';
 import { platformOf } from '../../platform/platform.ts';
 import type { RowMessage } from '../format/actor-rows.ts';
 import type { EngineArgument } from '../format/messages.ts';
-import { EngineNode } from './engine-node.ts';
+import { StoreNode } from './store-node.ts';
 
 const threadTypes = ['try-machine', 'supply-machine', 'spawn-service'] as const;
 
@@ -48,7 +48,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
       const { clientOnNode } = await import('../rows/client/node-client.ts');
       return clientOnNode(context, rows.link.ended, () => machines.keys(), withinMs).open(...given);
     });
-  const node = new EngineNode(context, {
+  const node = new StoreNode(context, {
     ...argument,
     ...argument.place,
     store: await platform.openStore(storage, { access: 'create', instance, rows: rows?.link }),

@@ -14,8 +14,8 @@ import {
   withDictionaries,
   writePlain,
 } from '@quorate/core/internal';
-import { invalid } from '../../format/limits.ts';
-import { valueBytesMax } from '../../format/value.ts';
+import { invalid } from '../format/limits.ts';
+import { valueBytesMax } from '../format/value.ts';
 
 export type PackedState = Brand<string, 'PackedState'>;
 

@@ -1,13 +1,13 @@
 /** Runs a workload on instances that share a simulated store, and checks lease time and the replicas meanwhile. */
 
 import { storeLeaseSlackMs } from '@quorate/cluster/format/on-store';
-import type { EngineReplica } from '@quorate/cluster/store/node/engine-replica';
+import type { StoreReplica } from '@quorate/cluster/store/node/store-replica';
 import { clockRateRatioMax, type StateMachineDefinition } from '@quorate/consensus';
 import type { AnyDefinition } from '@quorate/consensus/state-machine';
 import { messageOf } from '@quorate/core';
-import { NodeClock } from '../cluster/virtual-time.ts';
-import { type EtcdFaults, noEtcdFaults } from '../world/simulated-store.ts';
-import { World } from '../world/world.ts';
+import { NodeClock } from '../../src/cluster/virtual-time.ts';
+import { type EtcdFaults, noEtcdFaults } from '../../src/world/simulated-store.ts';
+import { World } from '../../src/world/world.ts';
 import { type InstanceOptions, SimulatedInstance } from './instance.ts';
 
 /** The options that every instance has unless `start` overrides them, and those of the run. */
@@ -52,7 +52,7 @@ export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> exte
     const name = `instance-${this.#instances.length + 1}`;
     const random = this.random.fork(name);
     const rate = this.#options.drifts === false ? 1 : rateMax ** (random.below(3) - 1);
-    const onEtcdReplica = (group: number, replica: EngineReplica): void =>
+    const onEtcdReplica = (group: number, replica: StoreReplica): void =>
       this.#watchLeaseTime(group, replica);
     const instance = new SimulatedInstance(this.machine(name), {
       rate,
@@ -115,7 +115,7 @@ export class InstancesRun<D extends AnyDefinition = StateMachineDefinition> exte
   }
 
   /** After any entry, lease time grows by no more than the slack and what the fastest clock counts. */
-  #watchLeaseTime(group: number, { state }: EngineReplica): void {
+  #watchLeaseTime(group: number, { state }: StoreReplica): void {
     const watched = this.#leaseTimes.get(group) ?? { index: 0, limitMs: Number.POSITIVE_INFINITY };
     this.#leaseTimes.set(group, watched);
     const apply = state.apply.bind(state);

@@ -8,6 +8,7 @@ import { checkName as checkKey, isWhole } from '@quorate/core/internal';
 import { checkName, invalid, looksLikeDelay } from '../../format/limits.ts';
 import { ownCopyOf, type StoredValue, toStored } from '../../format/value.ts';
 import { frozenDefaults, jobOptionNames, startOf, termsOf } from '../../jobs/queue/queue-options.ts';
+import type { Actor } from '../actor.ts';
 import { collectionsByName } from '../collection.ts';
 import { holdsDictionary } from '../dictionaries.ts';
 import {
@@ -21,11 +22,10 @@ import {
   synchronousOnly,
 } from '../handlers.ts';
 import { encoded, type Message, messageKind, type OutboxJob, type ReplyTo } from '../message.ts';
+import { notStorable, packState, unpackState, withoutDictionaries } from '../packed-state.ts';
 import { isWorkflow, nonceKey } from '../workflow-marks.ts';
 import { lacksVersion, startNamesNoVersion } from '../workflow-starts.ts';
 import type { Written } from '../writes.ts';
-import type { Actor } from './actor-table.ts';
-import { notStorable, packState, unpackState, withoutDictionaries } from './packed-state.ts';
 
 const replyOptionNames = ['reply', 'context'];
 const awaitedJobOptionNames = [...jobOptionNames, ...replyOptionNames];

@@ -1,11 +1,11 @@
 /** Several simulated processes on one shared directory, and what has to hold of them. Its methods throw what did not. */
 import { hasCode, invariant, messageOf } from '@quorate/core';
-import { describeReplicas } from '../cluster/run-judgement.ts';
-import { SafetyWatch } from '../cluster/safety-watch.ts';
-import type { NodeWorker } from '../world/node-worker.ts';
-import type { Process } from '../world/process.ts';
-import { World, type WorldOptions } from '../world/world.ts';
-import { CheckedCalls, deadlineMs, modules, stateMachine } from './checked-calls.ts';
+import { describeReplicas } from '../../src/cluster/run-judgement.ts';
+import { SafetyWatch } from '../../src/cluster/safety-watch.ts';
+import { CheckedCalls, deadlineMs, modules, stateMachine } from '../../src/processes/checked-calls.ts';
+import type { NodeWorker } from '../../src/world/node-worker.ts';
+import type { Process } from '../../src/world/process.ts';
+import { World, type WorldOptions } from '../../src/world/world.ts';
 
 export interface ProcessesOptions extends WorldOptions {
   readonly algorithm: string;

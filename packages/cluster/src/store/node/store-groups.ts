@@ -13,7 +13,7 @@ import { decodeGate, encodeJson } from '../format/values.ts';
 import type { Prefix } from '../log/open-prefix.ts';
 import { GroupSlot, type GroupSlotParts, type SharedSlotParts } from './group-slot.ts';
 
-export interface EngineGroupsParts extends SharedSlotParts {
+export interface StoreGroupsParts extends SharedSlotParts {
   readonly prefix: Promise<Prefix>;
   /** Of group 0. */
   readonly machine: StateMachineDefinition;
@@ -25,10 +25,10 @@ export interface EngineGroupsParts extends SharedSlotParts {
   readonly onFailure: (error: unknown) => void;
 }
 
-export class EngineGroups {
+export class StoreGroups {
   readonly first: GroupSlot;
   readonly #context: ActorContext;
-  readonly #parts: EngineGroupsParts;
+  readonly #parts: StoreGroupsParts;
   /** The groups in the catalog, by number. */
   readonly #named = new Map<number, GroupSlot>();
   /** The count of changes begins again when group 0 is loaded again. */
@@ -36,7 +36,7 @@ export class EngineGroups {
   /** The groups below this number have been seen in the catalog, or were found to be removed. */
   #nextNumber = groupsMax;
 
-  constructor(context: ActorContext, parts: EngineGroupsParts) {
+  constructor(context: ActorContext, parts: StoreGroupsParts) {
     this.#context = context;
     this.#parts = parts;
     this.first = this.#spawn({
