@@ -71,7 +71,7 @@ test('each change of a released shape is rejected, and is not recorded', () => {
     'founding.record {': ['packages/cluster/src/node/network/founding-record.ts', 'version?:', 'version:'],
     'node.problems {': [
       'packages/consensus/src/format/node-message.ts',
-      'readonly withCopies?: boolean;',
+      /(?<='report-problems';\s+)readonly timeoutMs: number;/,
       '',
     ],
     'store.gate {': ['packages/cluster/src/store/format/values.ts', "'held' | 'removed'", "$& | 'paused'"],

@@ -4,9 +4,7 @@ import type { Cluster } from '@quorate/cluster';
 import { newestFormats, oldestPeer, servicesKey } from '@quorate/consensus/format/formats';
 import { World } from '@quorate/simulation/internal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { Versions } from '../../cluster/src/format/guest-versions.ts';
-import { RemoteCalls } from '../../cluster/src/hosts/shared-directory/remote-calls.ts';
-import { NodeReporter } from '../../cluster/src/node/node-report.ts';
+import { ownerName } from '../../cluster/src/hosts/shared-directory/roster.ts';
 import { Instances } from '../../cluster/src/store/node/instances.ts';
 import { Connection } from '../../core/src/socket/connection.ts';
 import {
@@ -53,21 +51,14 @@ describe('on machines', () => {
   const nodes = { a: 'a:7400', b: 'b:7400', c: 'c:7400' };
   const secret = '5f0c1e7a9b3d48c6a2e4f6081b3d5c79';
 
-  /** A cluster that has been founded and stopped. A member with a given release tells it only when it is asked. */
+  /** A cluster that has been founded and stopped. The hellos of an old member name no release. */
   async function foundedIn(world: World) {
-    const releases = new Map<string, string>();
-    changeHellos((name) => (releases.has(name) ? { release: undefined } : undefined));
-    const { answer } = NodeReporter.prototype;
-    vi.spyOn(NodeReporter.prototype, 'answer').mockImplementation(function (this: NodeReporter, question) {
-      const report = answer.call(this, question);
-      const release = releases.get(this.replicaOf(0)?.replica.status().node ?? '');
-      if (release === undefined || !('survey' in report) || report.survey === undefined) return report;
-      return { ...report, survey: { ...report.survey, release } };
-    });
+    const old = new Set<string>();
+    changeHellos((name) => (old.has(name) ? { release: undefined } : undefined));
     const spawn = (machine: string) => world.machine(machine).spawn({ services: builtInServices });
-    const start = (here: string, release?: string) => {
-      if (release === undefined) releases.delete(here);
-      else releases.set(here, release);
+    const start = (here: string, age?: 'old') => {
+      if (age === undefined) old.delete(here);
+      else old.add(here);
       return spawn(here).start({ nodes, here, secret, storage: { directory: '/data' } });
     };
     const founders = await Promise.all(Object.keys(nodes).map((here) => start(here)));
@@ -76,14 +67,14 @@ describe('on machines', () => {
     return { start, connect: () => spawn('client').connect({ nodes, secret, ...patient }) };
   }
 
-  test('a member or client does not start beside an old member, but does once that has 0.9.0', () =>
+  test('a member or client does not start beside an old member, but does once that is updated', () =>
     play(async (world) => {
       const { start, connect } = await foundedIn(world);
-      const old = await start('c', '0.7.0');
-      await expect(start('a')).rejects.toMatchObject(refusal('member c runs Quorate 0.7.0'));
-      await expect(connect()).rejects.toMatchObject(refusal('member c runs Quorate 0.7.0'));
+      const old = await start('c', 'old');
+      await expect(start('a')).rejects.toMatchObject(refusal('member c runs a release of Quorate before'));
+      await expect(connect()).rejects.toMatchObject(refusal('member c runs a release of Quorate before'));
       await old.stop();
-      await start('c', '0.9.0');
+      await start('c');
       await (await start('a')).ready(patient);
       await (await Kv.open(await connect(), patient)).put('key', 1, patient);
     }));
@@ -92,85 +83,95 @@ describe('on machines', () => {
     play(async (world) => {
       const { start } = await foundedIn(world);
       const [a, b] = await Promise.all([start('a'), start('b')]);
-      const old = await start('c', '0.7.0');
+      const old = await start('c', 'old');
       await b.stop();
       await start('b');
       await (await Kv.open(a, patient)).put('key', 1, patient);
       await world.sleep(12_000);
       expect(await servicesVersion(a)).toBe(1);
-      expect((await a.health()).problems.join()).toMatch(/member c runs Quorate 0\.7\.0/);
+      expect((await a.health()).problems.join()).toMatch(/member c runs a release of Quorate before/);
       await old.stop();
       await world.sleep(12_000);
       expect(await servicesVersion(a)).toBe(newestFormats.services);
     }));
 
-  test('a client whose hello names an old release is refused', () =>
+  test.each([
+    [undefined, 'the client .* runs a release of Quorate before'],
+    ['0.8.10', 'the client .* runs Quorate 0.8.10'],
+  ])('a client whose hello has the release %s is refused', (release, who) =>
     play(async (world) => {
       const { start, connect } = await foundedIn(world);
       await Promise.all(Object.keys(nodes).map((here) => start(here)));
       vi.restoreAllMocks();
-      changeHellos((name) => (name.startsWith('app~') ? { release: '0.7.10' } : undefined));
-      await expect(connect()).rejects.toMatchObject(refusal('runs Quorate 0.7.10'));
-    }));
+      let told = release;
+      changeHellos((name) => (name.startsWith('app~') ? { release: told } : undefined));
+      await expect(connect()).rejects.toMatchObject(refusal(who));
+      told = oldestPeer.release;
+      await (await Kv.open(await connect(), patient)).put('key', 1, patient);
+    }),
+  );
 });
 
 describe('in a shared directory', () => {
   const options = { storage: { directory: '/data', shared: true } };
   const spawn = (world: World) => world.machine('host').spawn({ services: builtInServices });
 
-  /** No hello names a release, and the version of the services in this kind of call is `told.version`. */
-  function tellServices(kind: 'versions' | 'roster') {
-    const told = { version: oldestPeer.services - 1, modules: [] as unknown[] };
-    const changed = (versions: Versions) =>
-      versions.map(([key, version]) => [key, key === servicesKey ? told.version : version]);
-    changeHellos(() => ({ release: undefined }));
-    const { notify } = RemoteCalls.prototype;
-    vi.spyOn(RemoteCalls.prototype, 'notify').mockImplementation(function (
-      this: RemoteCalls,
-      to,
-      method,
-      given,
-    ) {
-      if (method === 'offer') told.modules.push(...(given as [unknown, unknown, unknown[]])[2]);
-      if (method !== kind) return notify.call(this, to, method, given);
-      if (kind === 'versions') return notify.call(this, to, method, changed(given as Versions));
-      const roster = JSON.parse(given as string);
-      notify.call(this, to, method, JSON.stringify({ ...roster, versions: changed(roster.versions) }));
-    });
+  /** The hellos of the guests, or those of the owner, name `told.release`. */
+  function tellRelease(role: 'guest' | 'owner') {
+    const told: { release: string | undefined } = { release: oldestPeer.release };
+    changeHellos((name) =>
+      (role === 'owner' ? name === ownerName : name.startsWith('app~')) ? told : undefined,
+    );
     return told;
   }
 
   test.each([
-    ['guest', 'versions', 'the guest'],
-    ['owner', 'roster', 'the owner of the directory'],
-  ] as const)('a start fails if the %s is old, and not if it has 0.9.0', (_, kind, who) =>
+    ['guest', 'the guest'],
+    ['owner', 'the owner of the directory'],
+  ] as const)('a start fails if the %s is old, and not if it is the oldest peer', (role, who) =>
     play(async (world) => {
-      const told = tellServices(kind);
+      const told = tellRelease(role);
       await spawn(world).start(options);
+      told.release = undefined;
       await expect(spawn(world).start(options)).rejects.toMatchObject(refusal(who));
-      expect(told.modules).toEqual([]);
-      told.version = oldestPeer.services;
+      told.release = oldestPeer.release;
       await (await Kv.open(await spawn(world).start(options), patient)).put('key', 1, patient);
-      expect(told.modules).not.toEqual([]);
     }),
   );
 
   test('a running guest that is refused holds up the upgrade until it has stopped', () =>
     play(async (world) => {
-      const told = tellServices('versions');
-      told.version = oldestPeer.services;
+      const told = tellRelease('guest');
       const former = await spawn(world).start(options);
       const guest = await spawn(world).connect({ directory: '/data' });
       await former.stop();
-      told.version -= 1;
+      told.release = undefined;
       const owner = await spawn(world).start(options);
       await world.sleep(5_000);
       await Kv.open(owner, patient);
       await world.sleep(5_000);
-      expect(await servicesVersion(owner)).toBe(told.version);
+      expect(await servicesVersion(owner)).toBeLessThan(oldestPeer.services);
       await guest.stop();
       await world.sleep(8_000);
       expect(await servicesVersion(owner)).toBe(newestFormats.services);
+    }));
+
+  test('a running guest warns once of an old owner, and joins the next one', () =>
+    play(async (world) => {
+      const told = tellRelease('owner');
+      const former = await spawn(world).start(options);
+      const guest = await spawn(world).connect({ directory: '/data' });
+      const warnings: string[] = [];
+      guest.on('warning', ({ message }) => void warnings.push(message));
+      await former.stop();
+      told.release = undefined;
+      const old = await spawn(world).start(options);
+      await world.sleep(10_000);
+      expect(warnings).toEqual([refusal('the owner of the directory').message]);
+      await old.stop();
+      told.release = oldestPeer.release;
+      await spawn(world).start(options);
+      await (await Kv.open(guest, patient)).put('key', 1, patient);
     }));
 });
 

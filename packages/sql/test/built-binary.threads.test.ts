@@ -3,8 +3,7 @@ import { createRequire } from 'node:module';
 import { expect, test } from 'vitest';
 import { metered } from '../dist/engine/metering.js';
 
-// A running process of 0.8.0 meters whatever it finds as `sqlite3.wasm`, even after an update in place.
-test('the build has SQLite metered once, and nothing under the name that 0.8.0 would meter again', () => {
+test('the build has SQLite metered once, and no other binary', () => {
   const engine = new URL('../dist/engine/', import.meta.url);
   const original = createRequire(import.meta.url).resolve('@sqlite.org/sqlite-wasm/sqlite3.wasm');
   expect(readdirSync(engine).filter((file) => file.endsWith('.wasm'))).toEqual(['sqlite3-metered.wasm']);

@@ -33,7 +33,7 @@ export interface AppCalls {
   /** @returns the number of the order */
   placeOrder(call: Call & { idempotencyKey?: string }): number;
   /** It always fails with a rejection, whose message has the count of the orders. */
-  declineOrder(call: Call & { idempotencyKey: string; keepsRejection?: boolean }): never;
+  declineOrder(call: Call & { idempotencyKey: string }): never;
   leadOrders(member: string, call: Call): undefined;
   /** Waits for a message, its reply and a job. @returns 1 if they have succeeded */
   shipOrder(id: string, call: Call): number;

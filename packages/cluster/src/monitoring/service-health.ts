@@ -41,7 +41,7 @@ export class ServiceHealth {
     try {
       return await runtime
         .ref<ProblemsMessage, ServiceFindings | null>(`${leader}/${nodeActorName}`)
-        .ask({ type: 'report-problems', timeoutMs, withCopies: true }, { timeoutMs });
+        .ask({ type: 'report-problems', timeoutMs }, { timeoutMs });
     } catch (error) {
       if (!hasCode(error, 'ERR_ASK_TIMEOUT')) return null;
       const problem = `the process of node ${leader}, which runs the background work, has not answered`;

@@ -58,7 +58,6 @@ export class BackgroundRunner {
           signal,
           isOneOfMany: groups.isOnStore,
           state: () => state.builtInState,
-          version: () => state.version,
           findActors: (other) => groups.findActors(other, { signal }),
           createActors: (other) => groups.createActors(other, state.version, { signal }),
           nonce: () => `${clock.wallMs()} ${random.next()}`,

@@ -2,7 +2,6 @@
 
 import { type ActorRef, assertNever, type NodeId } from '@quorate/core';
 import { isLeaseCertain } from '../format/clock-bound.ts';
-import { typesQuestion } from '../format/earlier-releases.ts';
 import { callerVersionOf } from '../format/effects-version.ts';
 import type { ClientRequest, MemberStatus } from '../format/message.ts';
 import { noQueries } from '../format/message-codec.ts';
@@ -81,15 +80,6 @@ export class ClientDispatch {
   }
 
   #read(requester: Requester, message: ClientRequest & { type: 'read' }): void {
-    if (Buffer.compare(message.queries, typesQuestion) === 0) {
-      const { state } = this.#options;
-      return answer(requester, {
-        type: 'answers',
-        request: requester.request,
-        index: state.appliedIndex,
-        answers: state.query([]),
-      });
-    }
     if (message.waits === true && servesFetch(this.#options.state.side, requester, message.queries)) return;
     // A read without queries only confirms the leader, which needs no state machine.
     if (this.#options.state.hasMachine || Buffer.compare(message.queries, noQueries) === 0)

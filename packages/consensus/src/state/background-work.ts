@@ -20,8 +20,6 @@ export interface BackgroundHost<State = unknown> {
   readonly isOneOfMany: boolean;
   /** See `BuiltIn.state`. It is committed, but may be outdated. */
   state(): State;
-  /** The one in force. */
-  version(): number;
   /** Undefined if the group does not exist. @throws if it is another kind of group */
   findActors(name: string): Promise<ReachedGroup | undefined>;
   /** @throws unless this node has actors without `version` under that key */

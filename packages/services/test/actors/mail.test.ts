@@ -72,7 +72,7 @@ test('messages within a group move to its inbox when it first learns its name', 
     [3, 'left'],
     [51, 'left'],
   ]);
-  expect([copy.targetsAfter(0), copy.loadFor('left')?.count, copy.loadFor('right')?.count]).toEqual([
+  expect([[...copy.outboxes.keys()], copy.loadFor('left')?.count, copy.loadFor('right')?.count]).toEqual([
     ['right'],
     3,
     1,
@@ -82,11 +82,11 @@ test('messages within a group move to its inbox when it first learns its name', 
 
 test('a courier is woken, reads after its last message, and confirms exactly what it has delivered', () => {
   const mail = named();
-  const waits = [mail.targetsAfter(0), mail.outgoingAfter('right', 0)] as NotYet[];
+  const wait = mail.outgoingAfter('right', 0) as NotYet;
   topics.length = 0;
   for (const reply of ['keep', null, 'keep']) mail.send(call('right', 'b', reply), context);
-  expect(new Set(topics)).toEqual(new Set(waits.flatMap((wait) => wait.topics)));
-  expect(mail.targetsAfter(1)).toBeInstanceOf(NotYet);
+  expect(new Set(topics)).toEqual(new Set(wait.topics));
+  expect(mail.outgoingAfter('right', 3)).toBeInstanceOf(NotYet);
   expect(mail.outgoingAfter('right', 1)).toEqual([
     'origin',
     [
@@ -107,18 +107,7 @@ test('a courier is woken, reads after its last message, and confirms exactly wha
   copy.confirm('unknown', 3, '');
   copy.hold('unknown', []);
   copy.reportFailure('unknown', 3, 'down');
-  expect(copy.targetsAfter(0)).toEqual(['right']);
-});
-
-test('each new receiver is announced once, with its first message', () => {
-  const mail = named();
-  for (const [known, to] of ['right', 'other'].entries()) {
-    const wait = mail.targetsAfter(known) as NotYet;
-    topics.length = 0;
-    mail.send(call(to), context);
-    expect(topics).toEqual(expect.arrayContaining([...wait.topics]));
-    expect(mail.targetsAfter(known)).toEqual([to]);
-  }
+  expect([...copy.outboxes.keys()]).toEqual(['right']);
 });
 
 test('a page of outgoing messages is limited in bytes, so that it fits into a command', () => {

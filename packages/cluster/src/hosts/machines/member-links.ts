@@ -65,7 +65,7 @@ export class MemberLinks {
     this.#configured = new Map(parts.addresses);
     for (const [node, address] of parts.addresses)
       this.#addresses.set(node, new MemberAddress(address, address));
-    this.#releases = new PeerReleases(runtime, () => parts.onChange());
+    this.#releases = new PeerReleases(runtime.clock);
     this.#warnings = new RareWarnings(runtime.clock, (message) => emit('warning', { message }));
   }
 
@@ -77,9 +77,8 @@ export class MemberLinks {
     return [...this.#remotes].filter(([, { isLinked }]) => isLinked).map(([node]) => node);
   }
 
-  /** Whether the first attempt to reach each member has ended, and those that were reached have told their release. */
+  /** Whether the first attempt to reach each member has ended. */
   get hasTriedAll(): boolean {
-    if (this.#releases.isAsking) return false;
     return [...this.#remotes.values()].every(({ isLinked, reason }) => isLinked || reason !== undefined);
   }
 
@@ -208,9 +207,9 @@ export class MemberLinks {
         return transport.connect(dialled, signal);
       },
       admit: (hello) => {
-        const answer = memberAnswerSchema(hello.about, 'hello');
         remote.release = hello.release;
-        this.#releases.admit(hello, answer.life);
+        this.#releases.admit(hello);
+        const answer = memberAnswerSchema(hello.about, 'hello');
         roster = answer.roster;
         this.#noteRights(remote, answer.isRestricted);
         this.#lacksOnServices = answer.lacksOnServices ?? [];
@@ -230,8 +229,6 @@ export class MemberLinks {
         app.clients.nodeDown(node);
         onChange();
         app.emit('node-unreachable', { node, reason });
-        // A dialler pauses when this end drops its link.
-        if (this.#releases.hasRefused(node)) dialler.dialNow();
       },
       onFailed: (error) => {
         remote.reason = messageOf(error);

@@ -3,14 +3,14 @@
  * the process with the nodes. Commands and queries do not pass here: a guest sends them to the nodes.
  */
 
-import { type CodedError, flag, type NodeId, optional, type Random, type Timer, tuple } from '@quorate/core';
-import { anything, type ByteStream, LinkAcceptor } from '@quorate/core/internal';
+import { flag, type NodeId, optional, type Random, type Timer, tuple } from '@quorate/core';
+import { anything, type ByteStream, type Hello, LinkAcceptor } from '@quorate/core/internal';
 import type { App } from '../../app/app.ts';
 import { checkSpawn } from '../../app/app-services.ts';
 import type { Emit } from '../../app/cluster-events.ts';
 import type { Change, Host } from '../../app/host.ts';
 import type { GuestVersions, Versions } from '../../format/guest-versions.ts';
-import { belowFloor, hasFormatsBelowFloor, requireFloor } from '../../format/peer-floor.ts';
+import { floorErrorOf } from '../../format/peer-floor.ts';
 import { AdminOperations } from '../../groups/admin-operation.ts';
 import type { ChangeOptions } from '../../groups/change-options.ts';
 import type { HandOverStep } from '../../groups/service-hand-over.ts';
@@ -72,8 +72,8 @@ export class GuestServer {
   #isRosterDue = false;
   readonly #versions = new Map<NodeId, Versions>();
   readonly #formerGuests: Map<string, Versions>;
-  /** The guests whose release is too old. Their hello does not show that, so each is linked once. */
-  readonly #refused = new Map<NodeId, { readonly versions: Versions; readonly expiry: Timer }>();
+  /** The guests whose release is too old, each with the timer that forgets it. */
+  readonly #refused = new Map<NodeId, Timer>();
   #reconnectTimer: Timer | undefined;
 
   constructor(parts: GuestServerParts) {
@@ -99,11 +99,7 @@ export class GuestServer {
     this.#acceptor = new LinkAcceptor({
       runtime: this.#calls.runtime,
       clusterId,
-      screen: (hello) => {
-        requireFloor(hello);
-        const refused = this.#refused.get(hello.name);
-        if (refused !== undefined) throw this.#refuse(hello.name, refused.versions);
-      },
+      screen: (hello) => this.#screen(hello),
       onUnlinked: left,
     });
   }
@@ -139,7 +135,7 @@ export class GuestServer {
   close(): void {
     this.stopServing();
     this.#acceptor.close();
-    for (const { expiry } of this.#refused.values()) expiry.cancel();
+    for (const expiry of this.#refused.values()) expiry.cancel();
     this.#calls.stop();
   }
 
@@ -176,7 +172,7 @@ export class GuestServer {
     return [
       ...this.#formerGuests,
       ...present.map(([name]) => [name, this.#versions.get(name) ?? []] as const),
-      ...Array.from(this.#refused, ([name, { versions }]) => [name, versions] as const),
+      ...Array.from(this.#refused.keys(), (name) => [name, []] as const),
     ];
   }
 
@@ -184,27 +180,30 @@ export class GuestServer {
     this.#host?.noteGuests?.(this.#guestVersions);
   }
 
-  #refuse(guest: NodeId, versions: Versions): CodedError {
-    this.#refused.get(guest)?.expiry.cancel();
-    const expiry = this.#parts.app.clock.after(reconnectMs, () => {
-      this.#refused.delete(guest);
+  /** A guest that is too old could still take over, so it holds up upgrades while it keeps dialling. */
+  #screen(hello: Hello): void {
+    const { name } = hello;
+    const error = floorErrorOf(hello, `the guest ${name}`);
+    if (error === undefined) return;
+    const former = this.#refused.get(name);
+    former?.cancel();
+    const forget = (): void => {
+      this.#refused.delete(name);
       this.#noteGuests();
       this.changed();
-    });
-    this.#refused.set(guest, { versions, expiry });
-    return belowFloor(`the guest ${guest}`);
-  }
-
-  #told(guest: NodeId, versions: Versions): void {
-    if (!hasFormatsBelowFloor(versions)) return void this.#versions.set(guest, versions);
-    // The guest dials again at once, and the rejection of that hello tells it the reason.
-    this.#calls.runtime.detachLink(guest, this.#refuse(guest, versions).message);
-    this.#noteGuests();
+    };
+    this.#refused.set(name, this.#parts.app.clock.after(reconnectMs, forget));
+    if (former === undefined) {
+      this.#noteGuests();
+      this.changed();
+    }
+    throw error;
   }
 
   #handlers(): Handlers {
     const handlers: Record<string, Handler> = {
-      versions: (_, versions, { peer }) => this.#told(peer, versionsSchema(versions, 'versions')),
+      versions: (_, versions, { peer }) =>
+        void this.#versions.set(peer, versionsSchema(versions, 'versions')),
       offer: (host, offer, call) => this.#offered(host, offer, call),
       spawn: (host, argument, call) => this.#spawn(host, argument, call),
       change: (host, argument, { signal, callBack }) => {
@@ -232,7 +231,6 @@ export class GuestServer {
     const never = new Promise(() => undefined);
     call.signal.throwIfAborted();
     if (this.#host === undefined) return never;
-    if (this.#refused.has(call.peer)) throw belowFloor(`the guest ${call.peer}`);
     try {
       return await handler(host, argument, call);
     } catch (error) {

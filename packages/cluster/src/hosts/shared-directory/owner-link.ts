@@ -1,6 +1,14 @@
 /** A guest's link to whichever process owns the directory. It redials until it is closed. */
 
-import { CodedError, type NodeId, type NodeInspection, optionInvalid, type Random } from '@quorate/core';
+import {
+  CodedError,
+  hasCode,
+  messageOf,
+  type NodeId,
+  type NodeInspection,
+  optionInvalid,
+  type Random,
+} from '@quorate/core';
 import {
   type ByteStream,
   checkName,
@@ -14,7 +22,7 @@ import type { App } from '../../app/app.ts';
 import type { Change, HostCalls, Service } from '../../app/host.ts';
 import type { MemorySources } from '../../app/service-memories.ts';
 import type { Versions } from '../../format/guest-versions.ts';
-import { belowFloor, hasFormatsBelowFloor, requireFloor } from '../../format/peer-floor.ts';
+import { requireFloor } from '../../format/peer-floor.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
 import { type ChangeOptions, type ChangeProgress, checkChangeOptions } from '../../groups/change-options.ts';
 import { checkOrder, groupOrderNames, orderNames } from '../../groups/epoch-order.ts';
@@ -41,7 +49,7 @@ export interface OwnerLinkParts {
 const answerMs = 2_000;
 
 export class OwnerLink implements HostCalls {
-  /** Why the latest attempt to connect has failed, or why the owner that is linked cannot be used. */
+  /** Why the latest attempt to connect has failed. */
   failure: unknown;
   readonly #parts: OwnerLinkParts;
   readonly #calls: RemoteCalls;
@@ -49,8 +57,6 @@ export class OwnerLink implements HostCalls {
   /** Undefined while there is no link. */
   #link: AbortController | undefined;
   #offered: string | undefined;
-  /** Whether the owner's release is known to be recent enough, from its hello or else from its first roster. */
-  #isSupported = false;
 
   constructor(parts: OwnerLinkParts) {
     const { app, self, random, connect, onChange } = parts;
@@ -61,7 +67,7 @@ export class OwnerLink implements HostCalls {
         ...lendingHandlers(app, parts.links),
         roster: (json) => {
           // It may have waited in the mailbox while its link was lost.
-          if (this.isLinked) this.#follow(JSON.parse(json as string));
+          if (this.isLinked) parts.onRoster(JSON.parse(json as string));
         },
         event: (json) => {
           const [name, event] = JSON.parse(json as string);
@@ -77,8 +83,7 @@ export class OwnerLink implements HostCalls {
       clusterId: undefined,
       connect: () => connect(ownerSocket),
       admit: (hello) => {
-        requireFloor(hello);
-        this.#isSupported = hello.release !== undefined;
+        requireFloor(hello, 'the owner of the directory');
         return { isGuest: false };
       },
       onLinked: () => {
@@ -89,6 +94,8 @@ export class OwnerLink implements HostCalls {
       },
       onUnlinked: () => this.#lost(),
       onFailed: (error) => {
+        if (hasCode(error, 'ERR_INCOMPATIBLE') && !hasCode(this.failure, 'ERR_INCOMPATIBLE'))
+          app.emit('warning', { message: messageOf(error) });
         this.failure = error;
         onChange();
       },
@@ -105,14 +112,11 @@ export class OwnerLink implements HostCalls {
 
   /** Tells the owner what this process has, if that has changed. The owner answers the first offer with its roster. */
   offer(): void {
-    const [canOwn, startedAtMs, modules, controlled] = this.#parts.offer();
-    // An owner that is too old must not load these modules, which could raise its data.
-    const offer: Offer = [canOwn, startedAtMs, this.#isSupported ? modules : [], controlled];
+    const offer = this.#parts.offer();
     const versions = this.#parts.versions();
     const json = JSON.stringify([offer, versions]);
     if (!this.isLinked || json === this.#offered) return;
     this.#offered = json;
-    // This is a call of its own, because an owner of 0.8.0 would reject a longer offer.
     this.#calls.notify(ownerName, 'versions', versions);
     this.#calls.notify(ownerName, 'offer', offer);
   }
@@ -183,23 +187,6 @@ export class OwnerLink implements HostCalls {
     // The call may depend on a module or a service that this process has imported since its last offer.
     this.offer();
     return this.#calls.call(ownerName, method, argument, options);
-  }
-
-  /** The link to an owner that is too old stays, because its end shows when this process may take over. */
-  #follow(roster: Roster): void {
-    const { app, onRoster, onChange } = this.#parts;
-    if (!hasFormatsBelowFloor(roster.versions)) {
-      if (!this.#isSupported) {
-        this.#isSupported = true;
-        this.offer();
-      }
-      onRoster(roster);
-    } else if (this.failure === undefined) {
-      const error = belowFloor('the owner of the directory');
-      this.failure = error;
-      app.emit('warning', { message: error.message });
-      onChange();
-    }
   }
 
   #lost(): void {

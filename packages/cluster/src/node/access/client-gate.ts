@@ -9,7 +9,6 @@ import {
   type Right,
   type ServiceResource,
 } from '@quorate/consensus/format/client-list';
-import { typesQuestion } from '@quorate/consensus/format/earlier-releases';
 import type { WantedGroup } from '@quorate/consensus/format/group-catalog';
 import type { ReplicaMessage } from '@quorate/consensus/format/message';
 import { decodeReplicaMessage, noQueries } from '@quorate/consensus/format/message-codec';
@@ -125,9 +124,8 @@ export class ClientGate {
   #ofReplica(group: number, message: ReplicaMessage): Verdict {
     if (statusRequests.includes(message.type)) return undefined;
     if (message.type === 'read') {
-      // These two confirm the leader and ask for the level. Neither reaches the state machine.
-      const isAsked = (queries: Uint8Array): boolean => Buffer.compare(queries, message.queries) === 0;
-      if (message.waits !== true && (isAsked(noQueries) || isAsked(typesQuestion))) return undefined;
+      // A read without queries only confirms the leader, and does not reach the state machine.
+      if (message.waits !== true && Buffer.compare(noQueries, message.queries) === 0) return undefined;
       return this.#ofGroup('read', group);
     }
     if (message.type !== 'propose') return administration;

@@ -24,9 +24,6 @@ export interface MemberGreeting {
   readonly wallMs: number;
   /** See `PeerEvidence.recoveredFrom`. */
   readonly recoveredFrom?: string | undefined;
-  /** Both are always true, and only members of 0.8.0 read them. */
-  readonly takesProbes?: boolean | undefined;
-  readonly timesRoundTrips?: boolean | undefined;
 }
 
 /** See `address-probes.ts`. */
@@ -74,8 +71,6 @@ const memberFields = {
   silenceMs: durationSchema,
   wallMs: finite,
   recoveredFrom: optional(id),
-  takesProbes: optional(flag),
-  timesRoundTrips: optional(flag),
 };
 
 export const memberGreetingSchema = fields<MemberGreeting>(memberFields);

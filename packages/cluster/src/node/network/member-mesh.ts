@@ -95,7 +95,7 @@ export class MemberMesh {
     this.#self = runtime.node;
     this.#configured = new Map(network.addresses);
     this.#warnings = new RareWarnings(runtime.clock, (line) => runtime.log.warn(line));
-    this.#releases = new PeerReleases(runtime);
+    this.#releases = new PeerReleases(runtime.clock);
     this.#probes = new AddressProbes({
       ...parts,
       configured: this.#configured,
@@ -167,8 +167,6 @@ export class MemberMesh {
       silenceMs: silenceMsOf(cluster()),
       wallMs,
       recoveredFrom: this.#parts.evidence.recoveredFrom,
-      takesProbes: true,
-      timesRoundTrips: true,
     };
   }
 
@@ -215,10 +213,6 @@ export class MemberMesh {
         return this.#greeting;
       },
       admit: (answer) => this.#answered(answer, knownAtHello),
-      // A dialler pauses when this end drops its link.
-      onUnlinked: () => {
-        if (this.#releases.hasRefused(peer)) this.#diallers.get(peer)?.dialNow();
-      },
       onFailed: (error) => this.#report(peer, error),
     });
   }
@@ -230,7 +224,7 @@ export class MemberMesh {
     if (role === 'founder') return { about: answer(), terms: undefined };
     if (role === 'probe') return { about: this.#greeting, terms: undefined };
     if (role === 'guest') {
-      requireFloor(hello);
+      requireFloor(hello, `the client ${name}`);
       const silenceMs = silenceMsOf(this.#parts.cluster());
       const patience = { silenceMs: Math.max(clientSilenceMsMin, silenceMs), pingMs: silenceMs / 5 };
       const { clients } = this.#parts;
@@ -272,12 +266,12 @@ export class MemberMesh {
     const { disk, life } = greeting;
     const link = { disk, life, isDialled };
     if (this.#cut.has(peer)) throw notNow('the link is cut by an injected fault');
+    this.#releases.admit(hello);
     if (!evidence.isCurrent(peer, greeting, knownAtHello)) {
       this.#diallers.get(peer)?.dialNow();
       throw notNow(`${peer} has reported a longer log before`);
     }
     this.#requireWinner(peer, link);
-    this.#releases.admit(hello, life);
     this.#linked.set(peer, link);
     evidence.note(link, greeting.synced);
     evidence.recoveredFrom ??= greeting.recoveredFrom;

@@ -14,7 +14,7 @@ export class SharedViews extends SharedReads {
   /** Waits until the actor has another revision, or the call ends. */
   next(id: string, revision: number, call: Call): Promise<ActorView> {
     return this.share(`${revision} ${id}`, call, (signal) =>
-      this.#group.query(['get', id, revision, true], { wait: true, signal }),
+      this.#group.query(['get', id, revision], { wait: true, signal }),
     ) as Promise<ActorView>;
   }
 }

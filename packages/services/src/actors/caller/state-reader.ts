@@ -112,7 +112,7 @@ export class StateReader<State> {
     checkName('prefix', prefix, 0);
     for (let from = prefix; ; ) {
       this.#lifetime.admit(options);
-      const page = (await this.#group.query(['list', prefix, from, true], alone(options))) as ListedActor[];
+      const page = (await this.#group.query(['list', prefix, from], alone(options))) as ListedActor[];
       const last = page.at(-1);
       if (last === undefined) return;
       let recorded: ActorView | undefined;
@@ -259,10 +259,10 @@ function viewQuery(
   sharesRequest: boolean,
   ranges: readonly SliceRange[] | undefined,
 ): ActorQuery {
-  const query = ['get', id, undefined, true, false, sharesRequest] as const;
+  const query = ['get', id, undefined, undefined, false, sharesRequest] as const;
   return ranges === undefined ? query : [...query, ranges];
 }
 
 function defaultsQuery(id: string): ActorQuery {
-  return ['get', id, undefined, true, true];
+  return ['get', id, undefined, undefined, true];
 }

@@ -8,7 +8,7 @@ import { type Head, packHead, restarted, unpackHead } from './index-head.ts';
 
 /** @returns null while the group, or the routines of its rows, have a format without indexes */
 export async function readHeads(group: ActorGroup, options: CallOptions): Promise<Map<Bytes, Bytes> | null> {
-  // A replica of 0.8.0 would take the next query for a fault of its caller.
+  // In an earlier format, the next query could answer with an empty list.
   const version = await group.query(['name', true, true], options);
   if (version !== true && !(typeof version === 'number' && version >= indexedActorsVersion)) return null;
   const heads = (await group.query(['indexes'], alone(options))) as IndexHeads | null;

@@ -1,2 +1,0 @@
-// See `build/former-paths.js`.
-module.exports = require('../cluster/side-entry.cjs');
