@@ -27,11 +27,12 @@ export interface View {
 }
 
 const room = defineDurableActor({
-  state: { isShared: false, lines: [] as Effect[], posters: [] as string[] },
-  indexes: { byPoster: ['posters'] },
+  state: { isShared: false, host: '', lines: [] as Effect[], posters: [] as string[] },
+  indexes: { byPoster: ['posters'], byHost: ['host'] },
   methods: {
     post({ id, state }, line: Effect) {
       state.isShared = id === 'lobby';
+      state.host = id;
       if (!state.posters.includes(line.user)) state.posters.push(line.user);
       return state.lines.push(line) - 1;
     },
@@ -45,6 +46,9 @@ function viewOf(rooms: readonly { isShared: boolean; lines: readonly Effect[] }[
   const version = rooms.reduce((sum, { lines }) => sum + lines.length, 0);
   return { viewer, owners: [...new Set(shown.map(({ user }) => user))], version };
 }
+
+/** `isHosted` chooses another index, with an equal range. */
+const mineInput = z.object({ after: z.string().optional(), isHosted: z.boolean().optional() });
 
 export const stateMachines = { ...serviceStateMachines, room, run: runActor };
 
@@ -90,8 +94,8 @@ export function exposeApp(stage: Stage, client: WorkloadClient, app: App) {
       mine: {
         of: 'room',
         allow: () => allow(true),
-        query: withArgs(z.object({ after: z.string().optional() }), ({ after }, { caller }) => [
-          'byPoster',
+        query: withArgs(mineInput, ({ after, isHosted }, { caller }) => [
+          isHosted ? 'byHost' : 'byPoster',
           { prefix: [caller.id], reverse: true, after },
         ]),
         view: ({ actors }, { id }) =>

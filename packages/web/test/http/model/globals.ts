@@ -28,6 +28,15 @@ function channelsOn(clock: Clock, random: Random) {
   return Channel;
 }
 
+/** A stream reads a view again if it has been collected, and no seed decides when the garbage collector runs. */
+class StrongRef<Target> {
+  readonly deref: () => Target;
+
+  constructor(target: Target) {
+    this.deref = () => target;
+  }
+}
+
 /** @returns a function that puts the real ones back */
 export function simulateGlobals(clock: Clock, random: Random): () => void {
   const undos = [
@@ -41,6 +50,7 @@ export function simulateGlobals(clock: Clock, random: Random): () => void {
       clearTimeout: (timer?: Timer) => timer?.cancel(),
       document: Object.assign(new EventTarget(), { hidden: false }),
       BroadcastChannel: channelsOn(clock, random),
+      WeakRef: StrongRef,
     }),
     replace(Date, { now: () => clock.wallMs() }),
     replace(Math, { random: () => random.next() }),

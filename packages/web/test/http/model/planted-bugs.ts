@@ -16,8 +16,8 @@ interface PlantedBug {
 export const plantedBugs: Record<string, PlantedBug> = {
   "the watcher of a removed run receives another owner's later run": {
     file: 'http/permit.ts',
-    right: 'run.startedAtMs !== startedAtMs',
-    wrong: 'startedAtMs === undefined',
+    right: 'identityOf(run) !== allowed',
+    wrong: 'allowed === undefined',
     finding: "no caller sees another's data",
   },
   'the live queries of different callers share one range': {

@@ -1,4 +1,4 @@
-/** Two instances of the app, and what happens behind them: restarts, outages and removed runs. */
+/** Two instances of the app, and what happens behind them: restarts, outages, wrong clocks and removed runs. */
 import { type Api, type App, type Effect, exposeApp, openApp } from './app.ts';
 import { type Stage, users } from './stage.ts';
 import { roomIds, runIds } from './topics.ts';
@@ -44,6 +44,7 @@ export class Servers {
       stage.repeat(12_000, () =>
         stage.random.chance(0.7) ? this.#restart(stage.pick(names)) : this.#outage(),
       ),
+      stage.repeat(8_000, () => this.#setClocksBack()),
       stage.repeat(3_000, () =>
         this.#operator?.workflows.run.at(stage.pick(runIds), patient).remove({ force: true }),
       ),
@@ -72,6 +73,15 @@ export class Servers {
     this.#instances.delete(name);
     await cluster.sleep(random.below(2_000));
     await this.#start(name);
+  }
+
+  /** The time of the cluster stands still meanwhile, so runs that start one after another have the same `startedAtMs`. */
+  async #setClocksBack(): Promise<void> {
+    const { cluster, random } = this.#stage;
+    const byMs = random.below(5_000);
+    for (const node of cluster.nodes) cluster.faults.jumpClock(node, -byMs);
+    await cluster.sleep(byMs);
+    for (const node of cluster.nodes) cluster.faults.jumpClock(node, byMs);
   }
 
   /** It can outlast the five seconds for which the handler waits. */

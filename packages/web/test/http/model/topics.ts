@@ -42,6 +42,12 @@ export const topics: readonly Topic[] = [
     get: ({ mine }) => mine.get({}, inTime),
   },
   {
+    name: 'mine, in another index',
+    isPersonal: true,
+    watch: ({ mine }) => mine.watch({ isHosted: true }),
+    get: ({ mine }) => mine.get({ isHosted: true }, inTime),
+  },
+  {
     name: 'mine, behind a cursor',
     isPersonal: true,
     watch: ({ mine }, after) => mine.watch({ after }),
