@@ -20,17 +20,24 @@ export function callsIn(sent: Command | Query): (Command | Query)[] {
 /**
  * @param before each command and query is sent when what this returns has resolved, for it and for the others in its
  * batch. `at` is its place there
+ * @param after its answer is passed on when what this returns has resolved
  */
 export function intercepted(
   client: GroupSource,
   before: (call: Command | Query, shard: number, at: number) => unknown,
+  after?: (call: Command | Query) => unknown,
 ): GroupSource {
   const groups = new Map<string, OpenedGroup>();
   const passed = (sent: unknown, shard: number): Promise<unknown> =>
     Promise.all(callsIn(sent as Command | Query).map((call, at) => before(call, shard, at)));
+  function exchange<Answer>(sent: unknown, shard: number, send: () => Promise<Answer>): Promise<Answer> {
+    const answered = passed(sent, shard).then(send);
+    if (after === undefined) return answered;
+    return answered.finally(() => Promise.all(callsIn(sent as Command | Query).map((call) => after(call))));
+  }
   const wrap = (group: OpenedGroup, shard: number): OpenedGroup => ({
-    propose: (command, options) => passed(command, shard).then(() => group.propose(command, options)),
-    query: (query, options) => passed(query, shard).then(() => group.query(query, options)),
+    propose: (command, options) => exchange(command, shard, () => group.propose(command, options)),
+    query: (query, options) => exchange(query, shard, () => group.query(query, options)),
     session: (name) => group.session(name),
     status: () => group.status(),
     ...(group.followVersion && { followVersion: group.followVersion.bind(group) }),

@@ -245,6 +245,23 @@ describe.concurrent('actors in rows', { timeout: 240_000 }, () => {
     ).toBe('1');
   });
 
+  test('a late answer to a commit does not let a primary without its standby answer reads for longer', async () => {
+    await using site = new Site();
+    const { replication, toB, a, b } = await pairOn(site, 'synchronous');
+    // This is the name of the routine as a parameter, behind its length.
+    const held = toB.holdAnswerTo('\x06commit');
+    // On a busy machine, the connection can give up before the answer comes.
+    const late = charge(b, { timeoutMs: 10_000 }).catch(() => undefined);
+    const release = await held;
+    const sentAtMs = performance.now();
+    await eventually(async () => expect(await owed(a)).toBe(2));
+    replication.leadTo(undefined);
+    await sleep(Math.max(0, sentAtMs + 2_600 - performance.now()));
+    release();
+    await late;
+    await expect(owed(b, brief)).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
+  });
+
   test('a commit whose wait for the standby was cancelled is not acknowledged, not even to a repetition of its key', async () => {
     await using site = new Site();
     const { primary, standby, replication, toB, a, b, failOver } = await pairOn(site, 'synchronous');

@@ -273,6 +273,35 @@ describe.each(['machines', 'etcd', 'PostgreSQL'] as const)(
       }),
     );
 
+    test.each(['join', 'renew'])(
+      'does not rely on an answer to %s that comes after another has written',
+      (op) =>
+        new Shop(way).play(async (other, shop) => {
+          const holder = await shop.besideDraft();
+          const { propose } = DatabaseGroup.prototype;
+          const spy = vi.spyOn(DatabaseGroup.prototype, 'propose');
+          onTestFinished(() => spy.mockRestore());
+          let [isOutdated, staleAnswers] = [false, 0];
+          spy.mockImplementation(async function (this: DatabaseGroup, command, options) {
+            if (Object(command).op !== op) return propose.call(this, command, options);
+            spy.mockRestore();
+            const answer = await propose.call(this, command, options);
+            shop.cutOff(holder, 12_000);
+            await other.db.run(insert, ['other'], patient);
+            isOutdated = true;
+            return answer;
+          });
+          const transaction = holder.db.transaction(async (tx) => {
+            while (!isOutdated) await shop.world.sleep(10);
+            // The late answer arrives first.
+            await shop.world.sleep(10);
+            if ((await valuesIn(tx)).length === 0) staleAnswers += 1;
+          }, patient);
+          await expect(transaction).rejects.toThrow('has lost its turn');
+          expect(staleAnswers).toBe(0);
+        }),
+    );
+
     test(
       'and whose clock has failed sees the state of its turn, and commits nothing',
       play(way, async (other, shop) => {
