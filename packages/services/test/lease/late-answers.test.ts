@@ -4,6 +4,8 @@
  * is late, and nothing renews the lease after it.
  */
 import type { GroupSource } from '@quorate/cluster';
+import { clockRateRatioMax } from '@quorate/consensus';
+import type { Clock } from '@quorate/core';
 import { describe, expect, test } from 'vitest';
 import { type Command, commandKind } from '../../src/format/message.ts';
 import { Kv, Locks, Names } from '../../src/index.ts';
@@ -11,6 +13,16 @@ import { type Opened, onCalmCluster, take } from '../calm-cluster.ts';
 import { intercepted } from '../intercept.ts';
 
 const ttlMs = 1_000;
+
+/** With a faster clock, the margin for the rates of clocks would hide most of a delay. */
+function slowest(clock: Clock): Clock {
+  return {
+    nowMs: () => clock.nowMs() / clockRateRatioMax,
+    wallMs: () => clock.wallMs(),
+    defer: (run) => clock.defer(run),
+    after: (delayMs, run) => clock.after(delayMs * clockRateRatioMax, run),
+  };
+}
 
 /** Leases have sessions of their own, which `intercepted` leaves alone. */
 function withLateAnswer(cluster: Opened['cluster'], lateKind: number, lateMs: number): GroupSource {
@@ -24,6 +36,7 @@ function withLateAnswer(cluster: Opened['cluster'], lateKind: number, lateMs: nu
   }
   return {
     ...source,
+    clock: slowest(source.clock),
     async openGroup(name, options) {
       const group = await source.openGroup(name, options);
       function session(sessionName?: string) {
