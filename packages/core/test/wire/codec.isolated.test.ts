@@ -124,6 +124,14 @@ test.each([
   expect(() => encodeValue(value)).toThrowError(message);
 });
 
+test('for a value of Temporal, which has no fields to copy, the error advises its text', () => {
+  class Instant {
+    readonly [Symbol.toStringTag] = 'Temporal.Instant';
+  }
+  const encode = () => encodeWithin({ ...stateLimits, types: 'kept' }, new Instant());
+  expect(encode).toThrowError('use the result of its toString() instead');
+});
+
 const nested = (depth: number): Uint8Array => new Uint8Array([...new Array(depth).fill(0x91), 0xc0]);
 
 test.each<[string, Uint8Array | number[]]>([

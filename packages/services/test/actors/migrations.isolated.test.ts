@@ -2,6 +2,7 @@
 import { builtInKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { systemClock } from '@quorate/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { handlersOf } from '../../src/actors/definition.ts';
 import { codeTooOld } from '../../src/actors/message.ts';
 import { decodeEffects } from '../../src/actors/replicated/effects.ts';
 import { type DurableActor, defineDurableActor } from '../../src/index.ts';
@@ -211,4 +212,16 @@ describe.each([
     const seen = timer === 'chime' ? ['timer', 'call', '1', '2'] : ['timer', 'call'];
     expect(log.get('new')).toEqual({ seen });
   });
+});
+
+test('a migration that reads Temporal.Now varies, although two runs agree', () => {
+  const Temporal = { Now: { plainDateISO: () => '2030-01-01' } };
+  const stamp: Step = (state) => ({ ...state, since: Temporal.Now.plainDateISO() });
+  const actor = { id: 'a', applied: 0, load: () => ({ price: 1 }), defaults: { at: () => undefined } };
+  const varies = (step: Step) => {
+    const { migrations = expect.unreachable() } = handlersOf(release({}, step));
+    const converted = migrations.read(actor, () => undefined);
+    return migrations.varies(converted, actor);
+  };
+  expect([stamp, toCents].map(varies)).toEqual([true, false]);
 });
