@@ -35,7 +35,7 @@ export interface ExposeOptions<Who = Caller, Actors = unknown, Flows = unknown, 
   readonly callerCallsMax?: number | undefined;
   /** How many bytes of views and results may wait for the connections of one caller. Default: 64 MiB. */
   readonly callerBytesMax?: number | undefined;
-  /** How many live queries one caller may hold. Default: 50. */
+  /** How many live queries one caller may hold. Those of one query with equal ranges count once. Default: 50. */
   readonly callerQueriesMax?: number | undefined;
   /** Gets each error of which the caller sees only the status 500. Default: `console.error`. */
   readonly onError?: ((error: unknown) => unknown) | undefined;

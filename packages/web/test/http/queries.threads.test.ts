@@ -180,16 +180,19 @@ test('a newcomer never gets the page of a watch that lags, and the others catch 
   expect(await early.next()).toMatchObject(shows('hal1'));
 });
 
-test('a caller holds 50 live queries, and a stream may replace another', async () => {
+test('a caller holds 50 different live queries, and a stream may replace another', async () => {
   const { watch, errors } = serve('ida');
   const topics = Array.from({ length: 50 }, (_, limit) => mine({ limit }));
   const former = await watch(topics);
   for (const _ of topics) expect(await former.next()).toMatchObject(shows());
+  const equal = await watch([mine({ limit: 7, label: 'again' })]);
+  expect(await equal.next()).toMatchObject(shows());
+  await equal.close();
   expect(await (await watch([mine({})])).next()).toMatchObject({ problem: { status: 429 } });
   expect(errors).toMatchObject([{ message: expect.stringContaining('callerQueriesMax (50)') }]);
   expect(await (await watch([mine({})], 'ivy')).next()).toMatchObject(shows());
 
-  const next = await watch(topics);
+  const next = await watch(topics.map((_, at) => mine({ limit: 50 + at })));
   await former.close();
   for (const _ of topics) expect(await next.next()).toMatchObject(shows());
 });
