@@ -35,9 +35,9 @@ export class Releases {
   }
 
   /** Replaces the folder. The next start builds it, as under a test runner. */
-  deploy(kinds: Kinds): this {
+  deploy(kinds: Kinds, own: Partial<typeof sources> = {}): this {
     rmSync(join(this.#app.folder, 'actors'), { recursive: true, force: true });
-    for (const [option, source] of Object.entries(sources))
+    for (const [option, source] of Object.entries({ ...sources, ...own }))
       for (const key of kinds[option as keyof Kinds] ?? []) this.#app.write(`actors/${key}.mjs`, source);
     return this;
   }
@@ -57,7 +57,8 @@ export class Releases {
     const server = startServer(this.#app, program, { NODE_ENV: 'test' });
     try {
       await server.run(`const options = ${options};
-        for (const key in options.actors) options.actors[key] = (await import('./actors/' + key + '.mjs')).default;
+        for (const listed of [options.actors, options.stateMachines])
+          for (const key in listed) listed[key] = (await import('./actors/' + key.split('.')[0] + '.mjs')).default;
         quorate = embed({ ...options, log });
         app = await quorate.open();`);
     } catch (error) {

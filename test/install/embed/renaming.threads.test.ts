@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandKind } from '../../../packages/services/src/format/message.ts';
-import { add, expectRenamesToBeStopped, Releases, renamed } from './releases.ts';
+import { add, expectRenamesToBeStopped, type Kinds, Releases, renamed } from './releases.ts';
 import { emptyApp } from './room-app.ts';
 
 const directory = () => ({
@@ -37,6 +37,23 @@ test('a script may list only some kinds, and does not hide a rename after a kill
   await expect(releases.run({ actors: ['issue', 'seed'] })).rejects.toMatchObject(
     renamed('actors.ticket', 'actors.issue'),
   );
+});
+
+test('partitioning a kind is a rename in both directions, and another suffix is none', async () => {
+  const releases = new Releases(directory()).deploy({ actors: ['cart', 'ticket'] });
+  const run = (kinds: Kinds, code = '') => releases.runProgram('server.mjs', kinds, code);
+  const tickets = ['ticket.0', 'ticket.1'];
+  await run(
+    { actors: ['cart', ...tickets] },
+    `await app.actors['ticket.1'].at('a', patient).add(); ${add('cart')}`,
+  );
+  await expect(run({ actors: tickets, stateMachines: ['cart.0', 'cart.1'] })).rejects.toMatchObject(
+    renamed('actors.cart', 'stateMachines.cart.0'),
+  );
+  await expect(run({ actors: ['cart', 'ticket'] })).rejects.toMatchObject(
+    renamed('actors.ticket.1', 'actors.ticket'),
+  );
+  await run({ actors: ['cart.acme', ...tickets, 'ticket.2'] });
 });
 
 test('data in memory does not stop a rename in development', async () => {
