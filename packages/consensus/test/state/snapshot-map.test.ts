@@ -1,7 +1,9 @@
 /** A map that is walked as of a moment while it is written, against a plain map that is copied. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { SnapshotGuard, withGuard } from '../../src/state/snapshot-guard.ts';
 import { SnapshotMap } from '../../src/state/snapshot-map.ts';
+import { restoreTables, snapshotTables } from '../../src/state/snapshot-tables.ts';
 
 async function restored(chunks: AsyncIterable<Uint8Array>): Promise<[string, unknown][]> {
   const map = new SnapshotMap<string, unknown>();
@@ -96,3 +98,20 @@ describe('what is no snapshot', () => {
     expect(await restored(again(chunks))).toHaveLength(100);
   });
 });
+
+test.for([0, 1, 5_000])(
+  'a restored snapshot of %i entries makes no further work for its guard',
+  async (size) => {
+    const [guard, map] = [new SnapshotGuard(), new SnapshotMap<string, object>()];
+    for (let at = 0; at <= size; at++) map.set(`${at}`, { at });
+    map.delete(`${size}`);
+    const ofMap = withGuard(guard, () => map.snapshot());
+    expect(guard.isWatching).toBe(true);
+    expect(await restored(ofMap)).toHaveLength(size);
+    expect(guard.isWatching).toBe(false);
+    const ofTables = withGuard(guard, () => snapshotTables({ rows: [...map] }));
+    expect(guard.isWatching).toBe(true);
+    await restoreTables(ofTables, { rows: () => undefined });
+    expect(guard.isWatching).toBe(false);
+  },
+);
