@@ -47,6 +47,32 @@ test('a circular value fails with the error of JSON, and no promise of a getter 
   expect(() => toJson(view)).toThrow(/has to be synchronous/);
 });
 
+test('every promise that a getter makes is handled, however it is nested', () => {
+  const unhandled = new Set<Promise<unknown>>();
+  const promised = (): Promise<unknown> => {
+    const promise = Promise.resolve();
+    unhandled.add(promise);
+    return Object.assign(promise, { catch: () => unhandled.delete(promise) });
+  };
+  const view = {
+    get profiles() {
+      return [promised(), { later: promised() }, new Map([[1, promised()]])];
+    },
+  };
+  for (const value of [view, [1n, view], { inner: view }])
+    expect(() => toJson(value)).toThrow(/has to be synchronous/);
+  expect(unhandled.size).toBe(0);
+});
+
+test('a getter can give bytes', () => {
+  const view = {
+    get bytes() {
+      return Buffer.from('hi');
+    },
+  };
+  expect(toJson(view)).toBe('{"bytes":"aGk="}');
+});
+
 test.each([true, false])(
   'a reading is frozen at every depth, and known if it is watched: %s',
   (isWatched) => {
