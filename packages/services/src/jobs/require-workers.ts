@@ -5,11 +5,18 @@ import type { GroupSource } from '@quorate/cluster/groups/group-source';
 import { CodedError } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
+import { SharedPolls } from '../client/shared-polls.ts';
 import { workersName } from './worker-actor.ts';
 
 /** The members may have started together with the caller, and be about to open `Jobs`. */
 const startingMs = 5_000;
 const askEveryMs = 250;
+
+/** By the name of each member, whether it takes tasks. */
+type Members = ReadonlyMap<string, boolean>;
+
+/** For each cluster, the next question to its members, which all waiting jobs share. */
+const nextLooks = new WeakMap<object, SharedPolls<Members>>();
 
 /**
  * A member that took tasks when it was last reached still counts, so that jobs wait while it restarts.
@@ -23,14 +30,21 @@ export async function requireWorkers(
   const { membersRunning } = environmentOf(cluster);
   if (membersRunning === undefined) return;
   const { lateError } = call;
-  for (const untilMs = clock.nowMs() + startingMs; ; ) {
-    const members = await call.unlessAborted(() => membersRunning(workersName));
-    if ([...members.values()].includes(true)) break;
+  const untilMs = clock.nowMs() + startingMs;
+  const lookAgain = async (signal: AbortSignal): Promise<Members> => {
+    await pause(clock, askEveryMs, signal);
+    signal.throwIfAborted();
+    return membersRunning(workersName);
+  };
+  let members = await call.unlessAborted(() => membersRunning(workersName));
+  while (![...members.values()].includes(true)) {
     if (members.size > 0) {
       call.lateError = () => noWorkers([...members.keys()].sort());
       if (clock.nowMs() >= untilMs) throw call.lateError();
     }
-    await pause(clock, askEveryMs, call.signal);
+    const looks = nextLooks.get(cluster) ?? new SharedPolls();
+    nextLooks.set(cluster, looks);
+    members = await call.unlessAborted(() => looks.wait('', call.signal, lookAgain));
   }
   call.lateError = lateError;
 }

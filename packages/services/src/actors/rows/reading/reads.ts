@@ -2,6 +2,7 @@
 
 import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
 import type { ActorRow, ShownRow, ShownSlice, WantedActor } from '@quorate/cluster/store/format/row-views';
+import { SharedPolls } from '../../../client/shared-polls.ts';
 import { firstBatch } from '../../../state/batch.ts';
 import type { ActorQuery, ActorView, EntryPage, ListedActor, SliceRange } from '../../message.ts';
 import { type PackedState, stateToBytes } from '../../packed-state.ts';
@@ -35,6 +36,8 @@ export class Reads {
   readonly stored: ReadQueue<WantedActor, ShownRow | null>;
   readonly #parts: ReadsParts;
   readonly #inTurn: InTurn;
+  /** By version and id, the waits for a due timer. */
+  readonly #polls = new SharedPolls<ShownRow | null>();
 
   constructor(parts: ReadsParts) {
     const { host, kind } = parts;
@@ -122,9 +125,43 @@ export class Reads {
       if (dueTimeOf(actor) > asOfMs) break;
       if (obstacle !== undefined) return [shown, obstacle];
       if (wall?.isAgreed) timers.wake(id);
-      shown = await this.stored.add(wanted, { ...patience, awaits: 'timer' }, readAgainMs);
+      shown = await this.#afterTimer(id, shown.row.version, patience);
+      if (ranges !== undefined) shown = await this.stored.add(wanted, { ...patience, awaits: 'timer' });
     }
     return [shown];
+  }
+
+  /** All reads that wait for the timer of one actor share a poll. Each keeps its own deadline and signal. */
+  #afterTimer(id: string, version: number, { deadlineMs, signal }: Patience): Promise<ShownRow | null> {
+    const ending = new AbortController();
+    const request = new Request<ShownRow | null>(
+      this.#parts.host,
+      deadlineMs,
+      () => ending.abort(null),
+      signal,
+    );
+    request.awaits = 'timer';
+    this.#polls
+      .wait(`${version} ${id}`, ending.signal, (shared) => this.#pollTimer(id, version, shared))
+      .then(
+        (shown) => request.resolve(shown),
+        (error: unknown) => request.reject(error),
+      );
+    return request.promise;
+  }
+
+  /** Ends when the actor has changed, or its timer has turned out to have an obstacle. */
+  async #pollTimer(id: string, version: number, signal: AbortSignal): Promise<ShownRow | null> {
+    const { timers } = this.#parts;
+    const patience = { deadlineMs: Number.POSITIVE_INFINITY, signal };
+    for (;;) {
+      const shown = await this.stored.add({ id: textKey(id) }, patience, readAgainMs);
+      if (timers === undefined || shown?.row.version !== version) return shown;
+      const [actor, wall] = [actorOf(shown.row), timers.time.now()];
+      const isDue = dueTimeOf(actor) <= wall.startMs;
+      if (!isDue || timers.obstacleOf(id, actor, wall.nowMs) !== undefined) return shown;
+      if (wall.isAgreed) timers.wake(id);
+    }
   }
 }
 
