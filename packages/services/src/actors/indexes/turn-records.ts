@@ -1,5 +1,7 @@
 /** The records that a handler leaves. */
 import { invalid } from '../../format/limits.ts';
+import { unpackState } from '../packed-state.ts';
+import type { Defaults } from '../replicated/defaults.ts';
 import type { Bytes } from '../replicated/pages/bytes.ts';
 import { overLimit } from '../turn-size.ts';
 import {
@@ -14,15 +16,44 @@ import { fitting } from './index-keys.ts';
 
 const entriesMax = 1_000;
 
+interface IndexedCode {
+  readonly indexes: ReadonlyMap<string, Index>;
+  /** The top-level fields that have a default. */
+  readonly fields: readonly string[];
+}
+
 /**
- * For each index its identity, followed by the record. There is none if the handler has deleted a field that has a default.
+ * Gives each indexed field that a handler has deleted the default that the next read would give it. Otherwise the actor
+ * would become stale, and every live query of the index would read its page again.
+ *
+ * @param recorded the defaults that the group has recorded for this code, which may have others by now
+ * @returns a copy, or `state` itself if there is nothing to add
+ */
+export function withIndexedDefaults(
+  { indexes }: IndexedCode,
+  state: unknown,
+  recorded: ReturnType<Defaults['at']>,
+): unknown {
+  let whole = state;
+  for (const { fields } of indexes.values())
+    for (const field of fields) {
+      if (Object.hasOwn(Object(whole), field)) continue;
+      const [value, prototype] = [recorded?.get(field), Object.getPrototypeOf(whole ?? 0)];
+      if (value && (prototype === Object.prototype || prototype === null))
+        whole = Object.setPrototypeOf({ ...(whole as object), [field]: unpackState(value) }, prototype);
+    }
+  return whole;
+}
+
+/**
+ * For each index its identity, followed by the record. There is none if the state lacks a field that has a default.
  * The actor then becomes stale, and is indexed like any other that relies on a default.
  *
  * @param before returns the state that the handler was given
  * @throws CodedError ERR_OPTION_INVALID if the handler has added entries beyond the limit, or one that nothing selects
  */
 export function recordsOfTurn(
-  { indexes, fields }: { readonly indexes: ReadonlyMap<string, Index>; readonly fields: readonly string[] },
+  { indexes, fields }: IndexedCode,
   id: string,
   state: unknown,
   before: () => unknown,

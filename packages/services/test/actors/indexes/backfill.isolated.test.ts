@@ -1,11 +1,12 @@
 /** The course of a backfill, with batches so small that a hundred actors make a long one. */
 import { indexLimits } from '@quorate/cluster/store/format/row-indexes';
 import { World } from '@quorate/simulation/internal';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { handlersOf } from '../../../src/actors/definition.ts';
 import type { Index } from '../../../src/actors/indexes/declared-index.ts';
 import type { Head } from '../../../src/actors/indexes/index-head.ts';
 import { StoredRecords } from '../../../src/actors/indexes/stored-records.ts';
+import { TreeIndexes } from '../../../src/actors/indexes/tree-indexes.ts';
 import type { Migrations } from '../../../src/actors/migrations.ts';
 import { packState, stateToBytes } from '../../../src/actors/packed-state.ts';
 import { Defaults } from '../../../src/actors/replicated/defaults.ts';
@@ -75,6 +76,46 @@ test('stale actors of one index are repaired during the backfill of another', ()
     const tickets = await deploy(withLeads(reached, { byOwner }));
     expect((await tickets.query('byOwner', { prefix: ['ada'], ...counting }, patient)).count).toBe(5);
     expect(reached.size).toBeLessThan(100);
+  }));
+
+/** Counts the calls of a method of `TreeIndexes`. */
+function callsOf(method: 'query' | 'change') {
+  const spy = vi.spyOn(TreeIndexes.prototype, method);
+  onTestFinished(() => spy.mockRestore());
+  return spy.mock.calls;
+}
+
+test('the queries that wait for an index share one poll, and keep their own deadlines', () =>
+  play(async (deploy) => {
+    await store(await deploy({}), ranked(600, {}));
+    const pagesRead = callsOf('query');
+    const tickets = await deploy(withLeads(new Set()));
+    const ask = (options: object) =>
+      tickets.query('byLead', { prefix: ['bo'], limit: 0, ...counting }, options);
+    const late = ask({ timeoutMs: 200 }).catch((error: unknown) => error);
+    const pages = await Promise.all(Array.from({ length: 200 }, () => ask(patient)));
+    expect(pages.map(({ count }) => count)).toEqual(Array(200).fill(600));
+    expect(await late).toMatchObject({
+      code: 'ERR_UPGRADE_PENDING',
+      message: expect.stringMatching(/"byLead" is being built .*\([1-9]\d* actors so far/),
+    });
+    expect(pagesRead.length, 'each reads before and after the wait').toBeLessThan(2 * 200 + 50);
+  }));
+
+test('a handler that deletes an indexed field stores the recorded default, and wakes no other list', () =>
+  play(async (deploy, world) => {
+    await store(await deploy({ indexes: { byLead } }), { a: { lead: 'ada' }, b: { lead: 'bo' } });
+    const tickets = await deploy({ indexes: { byLead }, state: { ...state, lead: 'newer' } });
+    const live = tickets.watchQuery('byLead', { prefix: ['bo'] })[Symbol.asyncIterator]();
+    await live.next();
+    live.next().catch(() => undefined);
+    await world.sleep(1_000);
+    const [pagesRead, repairs] = [callsOf('query'), callsOf('change')];
+    await tickets.at('a', patient).unset('lead');
+    await world.sleep(1_000);
+    expect([pagesRead.length, repairs.length]).toEqual([0, 0]);
+    const { actors } = await tickets.query('byLead', { prefix: [''] }, patient);
+    expect(actors).toMatchObject([{ id: 'a', state: { lead: '' } }]);
   }));
 
 test('entries rely on the default of a field that a migration has deleted', () => {

@@ -325,7 +325,10 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     expect(await ofPriority(tickets, 'low')).toEqual(['old', 'unset']);
     await store((await deploy('plain')).tickets, { later: {} });
     ({ tickets } = await deploy('high'));
-    expect(await ofPriority(tickets, 'high')).toEqual(['later', 'old', 'unset']);
+    expect(await ofPriority(tickets, 'high')).toEqual(['later', 'old']);
+    // The call that deleted the field has stored its default.
+    expect(await ofPriority(tickets, 'low')).toEqual(['unset']);
+    expect(await tickets.get('unset', patient)).toMatchObject({ priority: 'low' });
     expect(await tickets.get('old', patient)).toMatchObject({ priority: 'high' });
   },
 
