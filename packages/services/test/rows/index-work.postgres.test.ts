@@ -1,5 +1,6 @@
 /** The work of an index in rows, counted in buffers and in pages that are read again. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { hash } from 'node:crypto';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { idsOf, openTickets, store, type Tickets, ticketsModule } from '../actors/indexes/desk.ts';
 import { eventually, onRows, patient, type RealPostgres, Site, times } from './site.ts';
 
@@ -64,6 +65,23 @@ test('a call and a page read at most twice the buffers among a hundred times the
   }
 }, 120_000);
 
+test('the removal of an actor reads buffers in proportion to its tags', async () => {
+  const buffersFor = async (length: number): Promise<number> => {
+    const tags = Array.from({ length }, (_, at) => hash('sha512', `${at}`));
+    await store(tickets, { tagged: { tags } });
+    await server.sql('SELECT pg_stat_statements_reset()');
+    await tickets.at('tagged', patient).remove();
+    return Number(
+      await server.sql(
+        "SELECT sum(shared_blks_hit) FROM pg_stat_statements WHERE query ~ '^CALL .*actor_exchange'",
+      ),
+    );
+  };
+  const few = await buffersFor(10);
+  expect(few).toBeGreaterThan(0);
+  expect(await buffersFor(1_000)).toBeLessThanOrEqual(100 * few);
+}, 120_000);
+
 test('a call makes only the live query of its owner read again', async () => {
   await times(owners, (at) => store(tickets, { [`w${at}`]: { owner: `w${at}` } }));
   const [first] = await times(owners, async (at) => {
@@ -82,4 +100,62 @@ test('a call makes only the live query of its owner read again', async () => {
     for (let left = 3; left > 0; left--)
       expect([1, 2, 3, 4]).toContain(await sumOf('calls', change, 'AS has_stale'));
   });
+}, 120_000);
+
+test('live counts follow the commits of all instances without a scan, and count again if those are unknown', async () => {
+  const { cluster } = await site.start(onRows(server), undefined, {
+    stateMachines: { tickets: ticketsModule() },
+  });
+  const other = site.own(await openTickets(cluster));
+  const ranks = new Map<string, number>();
+  const write = (writer: Tickets, all: [id: string, rank: number][]): Promise<void> => {
+    for (const [id, rank] of all) ranks.set(id, rank);
+    return store(writer, Object.fromEntries(all.map(([id, rank]) => [id, { owner: 'cy', rank }])));
+  };
+  const many = (count: number, rank: (at: number) => number) =>
+    Array.from({ length: count }, (_, at): [string, number] => [`c${at}`, rank(at)]);
+  await write(
+    other,
+    many(100, (at) => at),
+  );
+  const starts = Array.from({ length: 40 }, (_, at) => 2 * at);
+  const shown: (number | undefined)[] = [];
+  const ending = new AbortController();
+  onTestFinished(() => ending.abort());
+  const watch = async (from: number, at: number): Promise<void> => {
+    const range = { prefix: ['cy'], from, limit: 0, countUpTo: 64 } as const;
+    for await (const { count } of tickets.watchQuery('byOwner', range, { signal: ending.signal }))
+      shown[at] = count;
+  };
+  for (const [at, from] of starts.entries()) watch(from, at).catch(() => undefined);
+  const countFrom = (from: number) => Math.min(64, [...ranks.values()].filter((rank) => rank >= from).length);
+  const caughtUp = () => eventually(async () => expect(shown).toEqual(starts.map(countFrom)));
+  const scansOf = (work: () => Promise<unknown>) =>
+    sumOf('calls', () => work().then(caughtUp), 'count\\(\\*\\) FROM \\(\\s+SELECT FROM');
+  await caughtUp();
+  // A live query counts once when it begins to wait.
+  await eventually(async () => {
+    const scans = await scansOf(async () => {
+      await write(other, [
+        [`more${ranks.size}`, 99],
+        ['c99', ranks.size % 50],
+      ]);
+      await caughtUp();
+      await write(tickets, [[`more${ranks.size}`, 77]]);
+    });
+    expect(scans).toBe(0);
+  });
+  expect(
+    await scansOf(() =>
+      write(
+        other,
+        many(50, () => -1),
+      ),
+    ),
+    'the surplus is used up',
+  ).toBeGreaterThan(0);
+  const tags = Array.from({ length: 600 }, (_, at) => `w${at}`);
+  ranks.set('wordy', 99);
+  const unlisted = await scansOf(() => store(other, { wordy: { owner: 'cy', rank: 99, tags } }));
+  expect(unlisted, 'a commit has too many moves to list them').toBeGreaterThanOrEqual(starts.length);
 }, 120_000);

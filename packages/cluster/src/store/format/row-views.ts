@@ -1,6 +1,14 @@
 /** What readers and operators see of actors in rows. `actor-rows.ts` has the rounds, and the rules for errors. */
 import type { ActorTotals } from '@quorate/consensus/format/node-message';
-import type { IndexHeads, IndexPage, IndexRange, IndexScan, ScannedActors } from './row-indexes.ts';
+import type {
+  CommitMark,
+  FollowedPages,
+  IndexHeads,
+  IndexPage,
+  IndexRange,
+  IndexScan,
+  ScannedActors,
+} from './row-indexes.ts';
 
 /** A string with one character for each byte. */
 type Bytes = string;
@@ -78,10 +86,16 @@ export interface RowViews {
   pending(kind: number, id: Bytes, afterJob: number, wantsMessages: boolean): Promise<PendingRows>;
   /** The time in the name of the outbox, and the actor that awaits the job. */
   owner(kind: number, job: number): Promise<readonly [createdAtMs: number, id: Bytes | null]>;
-  /** Null if the routines are too old for indexes. The next three need newer ones. */
+  /** Null if the routines are too old for indexes. The next four need newer ones. */
   indexHeads(kind: number): Promise<IndexHeads | null>;
   /** Answers for the first of the ranges, and at least for one. Null stands for an index that is incomplete. */
   indexPages(kind: number, ranges: readonly IndexRange[]): Promise<(IndexPage | null)[]>;
+  /** As `indexPages`, for a reader that keeps counts. */
+  followPages(
+    kind: number,
+    ranges: readonly (IndexRange & { readonly isKept: boolean })[],
+    since: CommitMark | null,
+  ): Promise<FollowedPages>;
   scanActors(kind: number, scan: IndexScan): Promise<ScannedActors>;
   /** Calls `onChange` once it is in force, and when an actor may have entered or left the range. @returns a function that stops it */
   watchIndex(kind: number, range: IndexRange, onChange: () => void): () => void;

@@ -33,7 +33,8 @@ function deskOf(count: number, owners: number) {
     edit: view,
   });
   const actors = new ActorTable();
-  const indexes = new TreeIndexes(tree, actors, new Defaults());
+  const wall = { nowMs: 0 };
+  const indexes = new TreeIndexes(tree, actors, new Defaults(), wall);
   const context = { leaseTimeMs: 0, notify: (topic: string) => waiting.moveMatching(topic, woken) };
   indexes.restoreRow(`\0${index.identity}`, String.fromCharCode(indexStatus.ready) + u32(0) + u32(0));
   const set = (id: string, owner: string, rank: number): void => {
@@ -49,7 +50,7 @@ function deskOf(count: number, owners: number) {
     for (let at = 0; at < 50; at++) work(at);
     return visits;
   };
-  return { indexes, set, pageOf, visitsOf, waiting, woken };
+  return { indexes, set, pageOf, visitsOf, waiting, woken, wall };
 }
 
 test('a call and a page visit at most twice as many pages among forty times the actors', () => {
@@ -78,4 +79,36 @@ test.for([{}, { countUpTo: 100 }])('a call wakes only the live queries of its ow
   set('t1', 'u1', -1);
   set('t2', 'u30', 2);
   expect([...woken].sort()).toEqual(['u1', 'u2', 'u30']);
+});
+
+test('live counts follow the writes without counting again, for as long as their queries wait', () => {
+  const { set, pageOf, visitsOf, wall } = deskOf(2_000, 1);
+  const ranks = Array.from({ length: 2_000 }, (_, at) => at);
+  const move = (at: number, rank: number): void => {
+    ranks[at] = rank;
+    set(`t${at}`, 'u0', rank);
+  };
+  /** Some of these 300 counts are at their limit. */
+  const askAll = (countUpTo: number) => (at: number) => {
+    for (let from = 30 * at; from < 30 * at + 30; from += 5)
+      expect(pageOf('u0', { from, limit: 0, countUpTo }, 'another digest')).toMatchObject({
+        count: Math.min(countUpTo, ranks.filter((rank) => rank >= from).length),
+      });
+  };
+  const [uncounted, counted] = [visitsOf(askAll(0)), visitsOf(askAll(1_000))];
+  expect(counted).toBeGreaterThan(2 * uncounted);
+  for (let minute = 1; minute <= 4; minute++) {
+    wall.nowMs = 60_000 * minute;
+    for (let at = 0; at < 10; at++) move(1_900 - 10 * minute - at, minute % 2 === 0 ? 700 : -1);
+    move(minute, 5_000);
+    expect(visitsOf(askAll(1_000))).toBe(visitsOf(askAll(0)));
+  }
+  // These removals use up the surplus of the counts that were at their limit.
+  for (let at = 1_000; at < 1_700; at++) move(at, -1);
+  visitsOf(askAll(1_000));
+  for (const minute of [5, 6]) {
+    wall.nowMs = 60_000 * minute;
+    move(minute, 5_000);
+  }
+  expect(visitsOf(askAll(1_000)), 'nobody has waited').toBeGreaterThan(visitsOf(askAll(0)));
 });

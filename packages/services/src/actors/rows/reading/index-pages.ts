@@ -1,7 +1,8 @@
 /** Reads the pages of indexes in rows, and waits for their changes. */
 import type { RowHost } from '@quorate/cluster/store/format/actor-rows';
-import type { IndexPage, IndexRange } from '@quorate/cluster/store/format/row-indexes';
+import type { CommitMark, IndexPage, IndexRange } from '@quorate/cluster/store/format/row-indexes';
 import { digestOf, incompletePage, unpackPage } from '../../indexes/index-page.ts';
+import { countLimitOf, KeptCounts } from '../../indexes/kept-counts.ts';
 import { Request } from '../request.ts';
 import { type Patience, ReadQueue } from './read-queue.ts';
 
@@ -14,14 +15,15 @@ export class IndexPages {
   readonly #reads: ReadQueue<IndexRange, IndexPage>;
   /** Live queries have a queue of their own, so that a query does not wait behind all that one change has woken. */
   readonly #liveReads: ReadQueue<IndexRange, IndexPage>;
+  /** Those of the live queries. Invariant: they are as of `#mark`. */
+  readonly #counts = new KeptCounts();
+  #mark: CommitMark | null = null;
 
   constructor(host: RowHost, kind: number) {
-    const read = async (ranges: readonly IndexRange[]): Promise<IndexPage[]> =>
-      (await host.views.indexPages(kind, ranges.slice(0, rangesMax))).map((page) => page ?? incompletePage);
     this.#host = host;
     this.#kind = kind;
-    this.#reads = new ReadQueue(host, read);
-    this.#liveReads = new ReadQueue(host, read);
+    this.#reads = new ReadQueue(host, (ranges) => this.#readPages(ranges.slice(0, rangesMax)));
+    this.#liveReads = new ReadQueue(host, (ranges) => this.#readLivePages(ranges.slice(0, rangesMax)));
   }
 
   read(range: IndexRange, patience: Patience): Promise<IndexPage> {
@@ -51,5 +53,39 @@ export class IndexPages {
       for (const stop of stops) stop();
       change.resolve();
     }
+  }
+
+  async #readPages(ranges: readonly IndexRange[]): Promise<IndexPage[]> {
+    return (await this.#host.views.indexPages(this.#kind, ranges)).map((page) => page ?? incompletePage);
+  }
+
+  /** The statement that reads the pages also brings the counts up to date, so that both are from one moment. */
+  async #readLivePages(ranges: readonly IndexRange[]): Promise<IndexPage[]> {
+    const counts = this.#counts;
+    counts.sweep(this.#host.clock.nowMs());
+    if (ranges.every(({ countMax }) => countMax === 0)) return this.#readPages(ranges);
+    const asked = ranges.map((range) => ({
+      ...range,
+      countMax: countLimitOf(range),
+      isKept: range.countMax > 0 && counts.get(range, true) !== undefined,
+    }));
+    const { pages, mark, moves } = await this.#host.views.followPages(this.#kind, asked, this.#mark);
+    this.#mark = mark;
+    if (moves === null) counts.clear();
+    for (const [entry, growth] of moves ?? []) counts.follow(entry, growth);
+    const answers: IndexPage[] = [];
+    for (const [at, page] of pages.entries()) {
+      const range = ranges[at] as IndexRange;
+      if (page === null || range.countMax === 0) {
+        answers.push(page ?? incompletePage);
+        continue;
+      }
+      if (moves === null || !asked[at]?.isKept) counts.set(range, page.count, true);
+      const count = counts.get(range, true);
+      // Removals have used up its surplus, so the next statement counts it.
+      if (count === undefined) break;
+      answers.push({ ...page, count });
+    }
+    return answers;
   }
 }

@@ -11,7 +11,7 @@ export interface Patience {
   readonly awaits?: 'timer';
 }
 
-/** Answers for the first of the needs, and at least for one. */
+/** Answers for the first of the needs. The others are passed again. */
 type Read<Need, Found> = (needs: readonly Need[]) => Promise<readonly Found[]>;
 
 const readsMax = 1_024;
