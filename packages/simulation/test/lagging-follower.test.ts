@@ -3,6 +3,7 @@
 import type { Cluster } from '@quorate/cluster';
 import { defineStateMachine, NotYet } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { isSpareInstance } from '../src/cluster/spare-instance.ts';
 import { World } from '../src/world/world.ts';
 
 const url = new URL('simulated:counter');
@@ -24,9 +25,10 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     const copiesOf = (write: number) => applied.filter((count) => count === write).length;
     const counter = defineStateMachine({ version: 1 }, () => {
       let count = 0;
+      const noted = isSpareInstance() ? [] : applied;
       return {
         apply(_, { notify }) {
-          applied.push(++count);
+          noted.push(++count);
           notify('count');
           return count;
         },

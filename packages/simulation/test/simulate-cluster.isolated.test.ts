@@ -117,6 +117,18 @@ describe('a run fails', () => {
   test('when the workload hangs', () =>
     expect(calmly(() => new Promise(() => undefined))).rejects.toThrow('did not end within 30000 ms'));
 
+  test('when apply stores a counter of its module', async () => {
+    let nextId = 0;
+    const create = () => {
+      const ids: number[] = [];
+      return { ...counter.create(), apply: () => ids.push(nextId++), snapshot: () => ids };
+    };
+    const run = simulateCluster({ seed: 1, faults: false, stateMachine: { ...counter, create } }, (cluster) =>
+      cluster.propose(1),
+    );
+    await expect(run).rejects.toThrow('stores a value from outside the log');
+  });
+
   test('when apply is not deterministic', async () => {
     let calls = 0;
     const stateMachine = { ...counter, create: () => ({ ...counter.create(), apply: () => calls++ }) };

@@ -3,6 +3,7 @@
 import type { Cluster, ClusterOptions } from '@quorate/cluster';
 import { defineStateMachine } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
+import { isSpareInstance } from '../src/cluster/spare-instance.ts';
 import { World } from '../src/world/world.ts';
 
 const url = new URL('simulated:counter');
@@ -22,10 +23,11 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     let applied = 0;
     const counter = defineStateMachine({ version: 1 }, () => {
       let count = 0;
+      const isCounted = !isSpareInstance();
       return {
         apply(command) {
           if (Array.isArray(command)) world.spend(command[0]);
-          applied += 1;
+          if (isCounted) applied += 1;
           return ++count;
         },
         query: () => count,

@@ -110,6 +110,17 @@ test('only the first 16 commands run three times, and the real instance keeps it
   expect(rehearsed?.ask(null)).toEqual(plain?.ask(null));
 });
 
+test('slow commands are not run three times', () => {
+  let nowMs = 0;
+  const read = (): void => {
+    nowMs += 100;
+  };
+  const { state, propose } = groupOf({ read });
+  state.checkQueries({ nowMs: () => nowMs }, () => undefined);
+  propose(10);
+  expect(nowMs).toBe(2 * 300 + 8 * 100);
+});
+
 test('a group that began at an earlier level or from a snapshot is not rehearsed', async () => {
   const older = groupOf({ read: randomId }, 6);
   older.propose(1);

@@ -1,6 +1,7 @@
 /** The registers of one replica, with an observer that is told of each command as it is applied. */
 import type { StateMachineDefinition } from '@quorate/consensus';
 import registers, { type RegisterCommand } from '../cluster/registers.ts';
+import { isSpareInstance } from '../cluster/spare-instance.ts';
 
 export interface RegisterObserver {
   readonly applying: () => void;
@@ -13,6 +14,7 @@ export function observedRegisters({ applying, applied }: RegisterObserver): Stat
     ...registers,
     create() {
       const machine = registers.create();
+      if (isSpareInstance()) return machine;
       return {
         ...machine,
         apply(command, context) {

@@ -188,11 +188,11 @@ test('a caller holds 50 different live queries, and a stream may replace another
   const equal = await watch([mine({ limit: 7, label: 'again' })]);
   expect(await equal.next()).toMatchObject(shows());
   await equal.close();
-  expect(await (await watch([mine({})])).next()).toMatchObject({ problem: { status: 429 } });
+  expect(await (await watch([mine({ reverse: true })])).next()).toMatchObject({ problem: { status: 429 } });
   expect(errors).toMatchObject([{ message: expect.stringContaining('callerQueriesMax (50)') }]);
   expect(await (await watch([mine({})], 'ivy')).next()).toMatchObject(shows());
 
-  const next = await watch(topics.map((_, at) => mine({ limit: 50 + at })));
+  const next = await watch(topics.map((_, limit) => mine({ limit, reverse: true })));
   await former.close();
   for (const _ of topics) expect(await next.next()).toMatchObject(shows());
 });

@@ -97,11 +97,20 @@ test(
 
 test('states that differ fail the run, even if every result agrees', async () => {
   const { exit, result } = await run(
-    writeApp('apply() { sum += performance.now(); }'),
+    writeApp('apply(_, { position }) { if (position > 16) sum += performance.now(); }'),
     '--algorithm raft --duration 500ms',
   );
   expect(exit).toMatchObject({ status: 1, stderr: 'raft app: NOT consistent\n' });
   expect(result?.runs[0]?.verdictNote).toContain('snapshot() differs between');
+});
+
+test('a machine that the rehearsal refuses fails the check', async () => {
+  const { send, conclude } = await open(writeApp('apply() { sum += performance.now(); }'));
+  await send(1);
+  expect(await conclude()).toMatchObject({
+    verified: false,
+    verdictNote: expect.stringContaining('stores a value from outside the log'),
+  });
 });
 
 test('results that differ fail the check, even if the states agree', async () => {
