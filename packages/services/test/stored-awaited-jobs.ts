@@ -8,9 +8,9 @@ const clerkModule = new URL('./stored-data/clerk.mjs', import.meta.url);
 const patient = { timeoutMs: 60_000 };
 const soon = { timeout: patient.timeoutMs, interval: 100 };
 const later = 'a later release';
-const lossesMax = { '0.6.0': 11, '0.7.0': 8, '0.8.0': 8 };
+const lossesMax = { '0.6.0': 11, '0.7.0': 8, '0.8.0': 8, '0.9.0': 8 };
 
-export const releases = ['0.6.0', '0.7.0', '0.8.0'] as const;
+export const releases = ['0.6.0', '0.7.0', '0.8.0', '0.9.0'] as const;
 export const stateMachines = { snapshot: clerkModule, log: clerkModule };
 
 /** It also holds after a further start, which must deliver no reply again. */

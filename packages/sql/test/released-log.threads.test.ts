@@ -40,7 +40,7 @@ test('the SQL log of a killed 0.2.0 replays to the rows that it had', async () =
   expect(await holds.query(null, patient)).toEqual(answers.holds);
 });
 
-test.for(['0.3.0', '0.7.0', '0.8.0'])(
+test.for(['0.3.0', '0.7.0', '0.8.0', '0.9.0'])(
   'the SQL log of a killed %s replays its committed transactions, and its open one gives way',
   {
     tags: ['slow'],

@@ -50,6 +50,8 @@ test.for([
   'backup-0.7.0',
   'archive-0.8.0',
   'backup-0.8.0',
+  'archive-0.9.0',
+  'backup-0.9.0',
 ])('the idempotency keys in %s still recognize their calls', async (name, { onTestFinished }) => {
   const storage = { directory: join(new Children(onTestFinished).folder, 'data') };
   if (name.startsWith('backup')) await Cluster.restore(join(stored, name), storage);
@@ -65,7 +67,7 @@ test.for([
   await expectWhole(cluster);
 });
 
-test.for(['rejections', 'backup-rejections', 'rejections-0.8.0', 'backup-rejections-0.8.0'])(
+test.for(['rejections', 'rejections-0.8.0', 'rejections-0.9.0'].flatMap((name) => [name, `backup-${name}`]))(
   'the keys in %s still have their rejections',
   async (name, { onTestFinished }) => {
     const storage = { directory: join(new Children(onTestFinished).folder, 'data') };

@@ -16,7 +16,7 @@ test('the tables and functions of format 1 open, and replay to the hash of their
   ]);
 });
 
-test.for(['0.4.0', '0.7.0', '0.8.0'])(
+test.for(['0.4.0', '0.7.0', '0.8.0', '0.9.0'])(
   'the actors of %s have their collections, timers and stuck messages',
   async (release) => {
     await using server = await RealPostgres.start();

@@ -28,7 +28,7 @@ const patient = { timeoutMs: 600_000 };
 const kind = { grant: 3, workApart: 65, workBeside: 66 };
 const hourMs = 3_600_000;
 // From version 8 on, a ninth loss calls for a trial, which would hold back the suspects of the second part.
-const [version, lossesMax] = { '0.6.0': [7, 11], '0.7.0': [8, 8] }[release] ?? [9, 8];
+const [version, lossesMax] = { '0.6.0': [7, 11], '0.7.0': [8, 8], '0.8.0': [9, 8] }[release] ?? [10, 8];
 writer.release = release;
 
 async function until(condition) {

@@ -8,7 +8,7 @@ import { type Attempt, defineTrip, parts } from '../stored-data/trip.mjs';
 import { all, stock } from './contract.ts';
 
 export const stored = join(import.meta.dirname, '../stored-data');
-export const releases = ['0.7.0', '0.8.0'];
+export const releases = ['0.7.0', '0.8.0', '0.9.0'];
 
 export const stateMachines = {
   ...Object.fromEntries([...parts, 'later'].map((name) => [name, workflowActorUrl])),

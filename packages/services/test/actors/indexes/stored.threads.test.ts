@@ -7,6 +7,7 @@ import { test } from 'vitest';
 import { Children } from '../../processes/child.ts';
 import { expectBackfillInMetrics } from './deploys.ts';
 import { expectStoredIndexes, ticketsModule } from './desk.ts';
+import { expectIndexesFinish, releases, stateMachines, storedBy } from './unfinished.ts';
 
 const stored = join(import.meta.dirname, '../stored-data');
 
@@ -23,5 +24,16 @@ test.for(['indexes', 'backup-indexes'])(
     });
     await expectStoredIndexes(cluster, readFileSync(join(stored, 'indexes-cursor.txt'), 'utf8'));
     await expectBackfillInMetrics(cluster);
+  },
+);
+
+test.for(releases.flatMap((release) => ['directory', 'backup'].map((form) => [form, release] as const)))(
+  'the stale actors and the unfinished scan in the %s of %s are indexed',
+  async ([form, release], { onTestFinished }) => {
+    const storage = { directory: join(new Children(onTestFinished).folder, 'data') };
+    if (form === 'backup') await Cluster.restore(storedBy(release, form), storage);
+    else cpSync(storedBy(release, form), storage.directory, { recursive: true });
+    await using cluster = await Cluster.start({ nodes: 1, stateMachines, storage });
+    await expectIndexesFinish(cluster, release, 'directory');
   },
 );

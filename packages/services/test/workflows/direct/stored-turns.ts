@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import { defineErrand } from '../../stored-data/errand.mjs';
 import { patient } from '../contract.ts';
 
-export const storedTurns = ['direct-turns', 'direct-turns-0.8.0'];
+export const storedTurns = ['direct-turns', 'direct-turns-0.8.0', 'direct-turns-0.9.0'];
 
 export async function expectTurnsContinue(options: ClusterOptions): Promise<void> {
   const stateMachines = { errand: workflowActorUrl };

@@ -23,6 +23,7 @@ const current: Release = { newExecution, codeOf };
 const draws = {
   '0.7.0': { batches: range(30), hasScopes: false },
   '0.8.0': { batches: range(10), hasScopes: true },
+  '0.9.0': { batches: range(10), hasScopes: true },
 };
 type Name = keyof typeof draws;
 const nameOf = (from: string): Name =>
