@@ -54,5 +54,10 @@ function extractReport(folder: string): string {
 test('the declarations match the report, which `npm run api-report` updates', async () => {
   const folder = mkdtempSync(join(root, 'test/install/.api-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  await expect(extractReport(folder)).toMatchFileSnapshot('api-report.txt');
+  const report = extractReport(folder);
+  await expect(report).toMatchFileSnapshot('api-report.txt');
+  // An internal class gets in through a member without `@internal`, and its refactorings then look like changes of the API.
+  const classes = Array.from(report.matchAll(/^(?:export )?(?:abstract )?class (\w+)/gm), ([, name]) => name);
+  expect(classes).not.toContain('Replica');
+  expect(classes.length).toBeLessThanOrEqual(65);
 });

@@ -61,7 +61,8 @@ describe('kv', () => {
 
   test('without a bug, in the group that faults strike', async () => {
     expect(await verdictWith({})).toEqual({ verified: true });
-    const { group } = await openStore(cluster, {}, 'k0');
+    // The type check sees the package's sources, but the built module's declarations.
+    const { group } = await openStore(cluster as never, {}, 'k0');
     await expect.poll(() => Object.values(group.status().nodes)[0]?.appliedIndex).toBeGreaterThan(10);
   });
 

@@ -6,10 +6,14 @@ import { Cluster } from '@quorate/cluster';
 import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import { expect, test, vi } from 'vitest';
-import cart from '../../dist/console/demo/cart.js';
-import { changesOf } from '../../dist/console/server/changes.js';
+import builtCart from '../../dist/console/demo/cart.js';
+import { changesOf as builtChangesOf } from '../../dist/console/server/changes.js';
 import { Folder, patient } from '../command.ts';
 import { RunningConsole } from './running-console.ts';
+
+// The type check reads the packages' sources, whose classes differ from those in the built declarations.
+const cart = builtCart as unknown as typeof import('../../src/console/demo/cart.ts').default;
+const changesOf = builtChangesOf as unknown as typeof import('../../src/console/server/changes.ts').changesOf;
 
 const limits = { timeoutMs: 90_000 };
 const ledger = new URL('../../dist/console/demo/ledger.js', import.meta.url);

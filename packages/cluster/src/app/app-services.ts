@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { type CallOptions, checkOptionNames, requireEncodable } from '@quorate/consensus/client/waiting-call';
-import { decodeValue, hasCode, type NodeId, type NodeRuntime, optionInvalid } from '@quorate/core';
-import { encodeWithin, messageBytesMax, valueLimits } from '@quorate/core/internal';
+import { decodeValue, hasCode, type NodeId, optionInvalid } from '@quorate/core';
+import { encodeWithin, messageBytesMax, type NodeRuntime, valueLimits } from '@quorate/core/internal';
 import { checkFileName } from '@quorate/storage/internal';
 import { notOnStore } from '../format/on-store.ts';
 import { AdminOperations } from '../groups/admin-operation.ts';

@@ -6,8 +6,8 @@
 import type { Client } from '@quorate/consensus/client/client';
 import { Traffic } from '@quorate/consensus/client/traffic';
 import type { CallOptions } from '@quorate/consensus/client/waiting-call';
-import type { Clock, CodedError, NodeId, NodeRuntime } from '@quorate/core';
-import { whenAborted } from '@quorate/core/internal';
+import type { Clock, CodedError, NodeId } from '@quorate/core';
+import { type NodeRuntime, whenAborted } from '@quorate/core/internal';
 import { votersOf } from '../groups/cluster-status.ts';
 import { Connection } from '../groups/connection.ts';
 import { type HealthCheck, type OwnProcess, provideEnvironment } from '../groups/environment.ts';

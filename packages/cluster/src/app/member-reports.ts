@@ -8,7 +8,8 @@ import { nodeActorName } from '@quorate/consensus/format/names';
 import type { ModulesMessage, ModulesReport, ServiceStep } from '@quorate/consensus/format/node-message';
 import { unknownProtocolText } from '@quorate/consensus/format/recognized-texts';
 import { majoritySize } from '@quorate/consensus/protocols/quorum/majority';
-import { CodedError, type NodeId, type NodeRuntime, optionInvalid } from '@quorate/core';
+import { CodedError, type NodeId, optionInvalid } from '@quorate/core';
+import type { NodeRuntime } from '@quorate/core/internal';
 import type { MemberModules } from '../groups/named-groups.ts';
 import type { HostView } from './host.ts';
 

@@ -6,8 +6,8 @@
 import { type CallOptions, callTimeoutMsMax } from '@quorate/consensus/client/waiting-call';
 import type { ReplicaStatus } from '@quorate/consensus/format/message';
 import type { ServiceStep } from '@quorate/consensus/format/node-message';
-import { CodedError, messageOf, type NodeId, type NodeRuntime, type Timer } from '@quorate/core';
-import { onAbort } from '@quorate/core/internal';
+import { CodedError, messageOf, type NodeId, type Timer } from '@quorate/core';
+import { type NodeRuntime, onAbort } from '@quorate/core/internal';
 import type { Connection } from '../groups/connection.ts';
 import { provideEnvironment } from '../groups/environment.ts';
 import type { GroupClients } from '../groups/group-clients.ts';

@@ -8,14 +8,14 @@ import { storeCommandBytesMax } from '../format/on-store.ts';
 import type { Capabilities } from './group-source.ts';
 import type { ActorSource, ServiceActors } from './service-actor.ts';
 
-/** @internal What durable actors use of a group. */
+/** What durable actors use of a group. */
 export interface RowGroup {
   propose(command: unknown, options?: CallOptions): Promise<unknown>;
   query(query: unknown, options?: CallOptions): Promise<unknown>;
   status(): { readonly leader?: string | undefined };
 }
 
-/** @internal The definitions in rows, which this process need not have. None of it opens or creates one. */
+/** The definitions in rows, which this process need not have. None of it opens or creates one. */
 export interface RowCatalog {
   /** All of them, or only the one with this name. */
   list(options: CallOptions, name?: string): Promise<readonly ListedRowKind[]>;

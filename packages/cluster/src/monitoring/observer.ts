@@ -3,7 +3,8 @@
 import type { CallOptions } from '@quorate/consensus/client/waiting-call';
 import type { NamedGroup } from '@quorate/consensus/format/group-catalog';
 import type { NodeReports } from '@quorate/consensus/format/node-message';
-import { invariant, type NodeRuntime } from '@quorate/core';
+import { invariant } from '@quorate/core';
+import type { NodeRuntime } from '@quorate/core/internal';
 import type { Group } from '../groups/group.ts';
 
 export interface Observer {

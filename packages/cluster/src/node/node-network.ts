@@ -1,8 +1,8 @@
 /** Connects an open node to the other members, unless its disk is known to have lost data. */
 
 import type { ClusterRoster, NodeNetwork } from '@quorate/consensus/format/roster';
-import { CodedError, type NodeId, type NodeRuntime } from '@quorate/core';
-import type { Transport } from '@quorate/core/internal';
+import { CodedError, type NodeId } from '@quorate/core';
+import type { NodeRuntime, Transport } from '@quorate/core/internal';
 import type { FileSystem } from '@quorate/storage';
 import { readSealed, writeSealed } from '@quorate/storage/internal';
 import { NamedClients, type NamedClientsParts } from './access/named-clients.ts';

@@ -11,12 +11,13 @@ import { availableParallelism, hostname, tmpdir } from 'node:os';
 import { replaceGlobals } from '@quorate/consensus/ambient';
 import { startHandlerWorker } from '@quorate/consensus/handlers/handler-worker';
 import type { SimulationHooks } from '@quorate/consensus/replica/simulation-hooks';
-import { type Log, type NodeRuntime, systemClock } from '@quorate/core';
+import { type Log, systemClock } from '@quorate/core';
 import {
   connectTo,
   describeShortage,
   descriptorShortage,
   listenAt,
+  type NodeRuntime,
   noteShortage,
   outliveUnhandledRejections,
   pause,

@@ -15,7 +15,7 @@ export interface ActorSystemOptions {
   /** The name of the app's own node, which runs in the app's thread. Default: `app`. */
   readonly localNode?: string;
   /**
-   * An existing runtime to use as the app's own node, instead of `localNode`. Its actors outlive the system: `stop` does
+   * @internal An existing runtime to use as the app's own node, instead of `localNode`. Its actors outlive the system: `stop` does
    * not stop it, and the system emits no events about it. Its `isStandalone` applies to all nodes.
    */
   readonly local?: NodeRuntime;

@@ -8,7 +8,8 @@
 import type { ActorRef } from '../actor/actor-ref.ts';
 import { type Address, checkName, parseAddress } from '../actor/address.ts';
 import type { SpawnOptions } from '../actor/behavior.ts';
-import { type NodeInspection, NodeRuntime } from '../actor/node-runtime.ts';
+import type { LocalNode, NodeInspection } from '../actor/local-node.ts';
+import { NodeRuntime } from '../actor/node-runtime.ts';
 import type { PoolOptions } from '../actor/pool.ts';
 import { checkSpawnOptions } from '../actor/spawn-options.ts';
 import { platformKey } from '../async/clock.ts';
@@ -52,7 +53,9 @@ const stopTimeoutMsDefault = 10_000;
  */
 export class ActorSystem {
   /** The app's own node, for actors and references in the app's thread. */
-  readonly local: NodeRuntime;
+  readonly local: LocalNode;
+  /** @internal The same node, with all its members. */
+  readonly runtime: NodeRuntime;
   readonly #ownsLocal: boolean;
   readonly #reports: SystemReports;
   readonly #platform: ThreadPlatform;
@@ -77,7 +80,7 @@ export class ActorSystem {
     this.#reports = new SystemReports(options, platform.clock);
     const limits = { ...options.limits };
     this.#placements = new Placements(platform.clock, () => this.#pools.refresh());
-    this.local =
+    this.runtime =
       options.local ??
       new NodeRuntime({
         node,
@@ -96,15 +99,17 @@ export class ActorSystem {
         seed,
         limits,
         stopTimeoutMs: handlersMsOf(stopTimeoutMs),
-        isStandalone: this.local.isStandalone,
-        poolNode: this.local.isStandalone ? this.local.node : undefined,
+        isStandalone: this.runtime.isStandalone,
+        poolNode: this.runtime.isStandalone ? this.runtime.node : undefined,
         onActorEnded: (id) => this.#placements.forget(id),
         isLogging: options.log !== undefined,
         ...(heapMiB === undefined ? {} : { heapMiB }),
       },
       stopTimeoutMs,
       // A cluster stops its own work first, and its actors never run out of messages.
-      drain: this.local.isStandalone ? (handles, isWhole) => this.#stops.drain(handles, isWhole) : undefined,
+      drain: this.runtime.isStandalone
+        ? (handles, isWhole) => this.#stops.drain(handles, isWhole)
+        : undefined,
       log: this.#reports.log,
       links: {
         connectLocal: (node) => this.#mesh.connectLocal(node),
@@ -122,9 +127,10 @@ export class ActorSystem {
         this.#reports.nodeDown(node, incarnation, exit, this.#restarts.isDue(node));
       },
     });
-    this.#mesh = new PortMesh(this.local, this.#threads, platform);
+    this.local = this.runtime;
+    this.#mesh = new PortMesh(this.runtime, this.#threads, platform);
     const parts = {
-      local: this.local,
+      local: this.runtime,
       threads: this.#threads,
       placements: this.#placements,
       log: this.#reports.log,
@@ -174,7 +180,7 @@ export class ActorSystem {
 
   /** Whether the thread of `node` is up; true for the local node. */
   isUp(node: string): boolean {
-    if (node === this.local.node) return this.#stopping === undefined;
+    if (node === this.runtime.node) return this.#stopping === undefined;
     return this.#threads.find(node)?.isUp ?? false;
   }
 
@@ -217,14 +223,14 @@ export class ActorSystem {
     const { node, name } = parseAddress(address);
     checkSpawnOptions(options);
     const url = String(moduleUrl);
-    if (node === this.local.node) {
-      const cell = this.local.spawnUnder(undefined, name, await loadActor(this.#platform, url), options);
+    if (node === this.runtime.node) {
+      const cell = this.runtime.spawnUnder(undefined, name, await loadActor(this.#platform, url), options);
       // The caller gets the same error as from a worker.
       unwrap(await outcomeOfAsync(() => cell.started));
     } else {
       await this.#placements.spawn(this.#threads.handle(node), name, url, this.#fixed(options));
     }
-    return this.local.ref<M, R>(address);
+    return this.runtime.ref<M, R>(address);
   }
 
   /**
@@ -248,7 +254,7 @@ export class ActorSystem {
     moduleUrl: URL | string,
     options: PoolOptions = {},
   ): Promise<ActorRef<M, R>> {
-    return this.local.ref<M, R>(await this.#pools.start(name, String(moduleUrl), this.#fixed(options)));
+    return this.runtime.ref<M, R>(await this.#pools.start(name, String(moduleUrl), this.#fixed(options)));
   }
 
   /**
@@ -374,7 +380,7 @@ export class ActorSystem {
    * @throws CodedError `ERR_STOPPED`; `ERR_ASK_TIMEOUT` when its thread has not answered within ten seconds
    */
   async inspect(node: string): Promise<NodeInspection> {
-    if (node === this.local.node) return this.local.inspect();
+    if (node === this.runtime.node) return this.runtime.inspect();
     return this.#threads.handle(node).inspect();
   }
 
@@ -410,21 +416,21 @@ export class ActorSystem {
     for (const node of this.nodes) this.#restarts.cancel(node);
     await stopping;
     this.#pools.end();
-    if (this.#ownsLocal) await this.local.stop();
+    if (this.#ownsLocal) await this.runtime.stop();
   }
 
   /** The argument is sent later, and again at each restart. A cluster does not change the arguments that it passes. */
   #fixed<Options extends { readonly argument?: unknown }>(options: Options): Options {
-    if (!this.local.isStandalone || options?.argument === undefined) return options;
+    if (!this.runtime.isStandalone || options?.argument === undefined) return options;
     return { ...options, argument: copyOfArgument(options.argument) };
   }
 
   #has(node: string): boolean {
-    return node === this.local.node || this.#threads.find(node) !== undefined;
+    return node === this.runtime.node || this.#threads.find(node) !== undefined;
   }
 
   #knownNode(option: string, node: string): NodeId {
     if (this.#has(node)) return node as NodeId;
-    throw optionInvalid(option, node, `one of ${[this.local.node, ...this.nodes].join(', ')}`);
+    throw optionInvalid(option, node, `one of ${[this.runtime.node, ...this.nodes].join(', ')}`);
   }
 }

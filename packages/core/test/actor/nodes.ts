@@ -1,7 +1,8 @@
 /** Nodes in one thread under one manual clock, connected by loopback links. */
 
+import type { NodeRuntimeOptions } from '../../src/actor/node-runtime.ts';
 import { NodeRuntime } from '../../src/actor/node-runtime.ts';
-import { type NodeId, type NodeRuntimeOptions, seededRandom } from '../../src/index.ts';
+import { type NodeId, seededRandom } from '../../src/index.ts';
 import { type ConditionedLink, conditionedLink } from '../../src/link/conditions.ts';
 import { loopbackLink } from '../../src/link/loopback.ts';
 import { type ManualClock, manualClock } from '../manual-clock.ts';

@@ -12,7 +12,7 @@ import {
   type WorkflowsOptions,
 } from '@quorate/services';
 import { expect, expectTypeOf } from 'vitest';
-import type runActor from '../../dist/workflows/actor.js';
+import type runActor from '../../src/workflows/actor.ts';
 import { troublesId } from '../../src/workflows/run-format.ts';
 import { Hold } from '../intercept.ts';
 import stock from './stock.mjs';

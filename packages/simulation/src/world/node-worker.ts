@@ -5,8 +5,14 @@ import type { StoreReplica } from '@quorate/cluster/store/node/store-replica';
 import type { ReplicaTuning } from '@quorate/consensus';
 import { nodeActorName } from '@quorate/consensus/format/names';
 import type { OpenedReplica } from '@quorate/consensus/replica/open-replica';
-import type { NodeId, NodeRuntime } from '@quorate/core';
-import { type NodeBirth, type NodeThread, type RemoteControl, serveNode } from '@quorate/core/internal';
+import type { NodeId } from '@quorate/core';
+import {
+  type NodeBirth,
+  type NodeRuntime,
+  type NodeThread,
+  type RemoteControl,
+  serveNode,
+} from '@quorate/core/internal';
 import { portMs } from './simulated-port.ts';
 import type { SimulatedThread } from './simulated-thread.ts';
 

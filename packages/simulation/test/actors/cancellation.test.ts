@@ -95,7 +95,7 @@ describe('interruptAfterMs', () => {
       await sleep(10);
       crash('b');
       await calls(pool).echo(1);
-      expect([steps, system.local.incarnationOf('a' as never)]).toEqual([['work on a'], 1]);
+      expect([steps, system.runtime.incarnationOf('a' as never)]).toEqual([['work on a'], 1]);
     }));
 
   test('also interrupts a node whose restart is still in progress', () =>
@@ -106,7 +106,7 @@ describe('interruptAfterMs', () => {
       for (const _ of [1, 2])
         expect(await outcomeOf(calls(pool, { timeoutMs: 500 }).work(foreverMs))).toBe('ERR_ASK_TIMEOUT');
       expect(await calls(pool).work(100)).toBe('a');
-      expect([await calls(neighbor).echo(1), system.local.incarnationOf('a' as never)]).toEqual([1, 2]);
+      expect([await calls(neighbor).echo(1), system.runtime.incarnationOf('a' as never)]).toEqual([1, 2]);
     }));
 
   test.each([

@@ -2,8 +2,8 @@
 /** `run --state-machine` on real threads: both checks pass for a sound app, and each of them can fail. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '@quorate/cluster';
 import { expect, onTestFinished, test } from 'vitest';
+import { Cluster } from '../../../../cluster/dist/index.js';
 import { carryOut } from '../../../dist/measurement/load/workload.js';
 import type { BenchResult } from '../../../dist/measurement/result.js';
 import { commandsOf, requireLoadable } from '../../../dist/workloads/app/app-modules.js';

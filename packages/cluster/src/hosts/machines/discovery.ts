@@ -1,7 +1,7 @@
 /** Finds the cluster for `Cluster.connect`: it dials all given addresses, and the members that answer tell the rest. */
 
-import { CodedError, messageOf, type NodeId, type NodeRuntime } from '@quorate/core';
-import { abortedBy, LinkDialler, type Transport } from '@quorate/core/internal';
+import { CodedError, messageOf, type NodeId } from '@quorate/core';
+import { abortedBy, LinkDialler, type NodeRuntime, type Transport } from '@quorate/core/internal';
 import { Changes } from '../../app/changes.ts';
 import { isRejection } from '../../node/network/greeting.ts';
 import type { Seed } from '../../options/connect-options.ts';

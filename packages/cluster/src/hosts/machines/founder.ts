@@ -5,8 +5,15 @@
 
 import { foundingText } from '@quorate/consensus/format/recognized-texts';
 import { isMemberName } from '@quorate/consensus/format/roster';
-import { CodedError, messageOf, type NodeId, type NodeRuntime } from '@quorate/core';
-import { type Hello, LinkAcceptor, LinkDialler, RareWarnings, type Transport } from '@quorate/core/internal';
+import { CodedError, messageOf, type NodeId } from '@quorate/core';
+import {
+  type Hello,
+  LinkAcceptor,
+  LinkDialler,
+  type NodeRuntime,
+  RareWarnings,
+  type Transport,
+} from '@quorate/core/internal';
 import type { FileSystem } from '@quorate/storage';
 import { Changes } from '../../app/changes.ts';
 import { type ClusterIdentity, writeIdentity } from '../../membership/cluster-directory.ts';

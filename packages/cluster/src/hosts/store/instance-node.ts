@@ -1,7 +1,7 @@
 /** What the app's thread knows about the only node of an instance: whether it runs, and whether it reaches the store. */
 
-import { type ActorSystem, defineActor, type ErrorCode, type NodeId, type NodeRuntime } from '@quorate/core';
-import { errorToData } from '@quorate/core/internal';
+import { type ActorSystem, defineActor, type ErrorCode, type NodeId } from '@quorate/core';
+import { errorToData, type NodeRuntime } from '@quorate/core/internal';
 import { localNodeName } from '../../format/on-store.ts';
 import type { Failure } from '../../membership/nodes.ts';
 import { type OutageNotice, outageActorName } from '../../store/format/messages.ts';

@@ -60,7 +60,7 @@ export class StoreHost extends ThreadHost implements Host {
     this.#storage = storage;
     const rows = hasRows(storage) ? lastingMemory(seenRowsBytes) : undefined;
     this.#seen = { record: lastingMemory(), commit: lastingMemory(), rows };
-    this.nodes = new InstanceNode({ system, runtime: system.local, spawn: () => this.#spawnNode() });
+    this.nodes = new InstanceNode({ system, runtime: system.runtime, spawn: () => this.#spawnNode() });
     this.restarts = this.newRestarts({ lifecycle: this.nodes });
   }
 

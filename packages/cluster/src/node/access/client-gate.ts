@@ -17,8 +17,8 @@ import { decodePayload, isBatch, payloadIdentity } from '@quorate/consensus/form
 import { groupsMax } from '@quorate/consensus/format/tuning';
 import { askToRetry, reject } from '@quorate/consensus/replica/clients';
 import type { ReplicatedState } from '@quorate/consensus/state/replicated-state';
-import { CodedError, type NodeId, type NodeRuntime } from '@quorate/core';
-import { type Envelope, envelopeKinds, errorToData, isName } from '@quorate/core/internal';
+import { CodedError, type NodeId } from '@quorate/core';
+import { type Envelope, envelopeKinds, errorToData, isName, type NodeRuntime } from '@quorate/core/internal';
 import { serviceActorName } from '../../groups/service-actor.ts';
 
 export interface GateParts {

@@ -11,8 +11,15 @@ import {
   type ServiceResource,
 } from '@quorate/consensus/format/client-list';
 import { unlistedText } from '@quorate/consensus/format/recognized-texts';
-import { CodedError, messageOf, type NodeId, type NodeRuntime, printable } from '@quorate/core';
-import { clientPrefix, isName, pause, RareWarnings, withoutSecrets } from '@quorate/core/internal';
+import { CodedError, messageOf, type NodeId, printable } from '@quorate/core';
+import {
+  clientPrefix,
+  isName,
+  type NodeRuntime,
+  pause,
+  RareWarnings,
+  withoutSecrets,
+} from '@quorate/core/internal';
 import { platformOf } from '../../platform/platform.ts';
 import type { ClientAdmission } from '../network/member-mesh.ts';
 import type { NodeCheck } from '../node-report.ts';

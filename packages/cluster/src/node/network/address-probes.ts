@@ -6,8 +6,8 @@
  */
 
 import type { ClusterRoster } from '@quorate/consensus/format/roster';
-import { CodedError, messageOf, type NodeId, type NodeRuntime, type Timer } from '@quorate/core';
-import { LinkDialler, type Transport } from '@quorate/core/internal';
+import { CodedError, messageOf, type NodeId, type Timer } from '@quorate/core';
+import { LinkDialler, type NodeRuntime, type Transport } from '@quorate/core/internal';
 import { type MemberGreeting, memberGreetingSchema, type ProbeReport, silenceMsOf } from './greeting.ts';
 import { MemberAddress } from './member-address.ts';
 

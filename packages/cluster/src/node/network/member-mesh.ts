@@ -11,7 +11,7 @@ import {
   isMemberName,
   type NodeNetwork,
 } from '@quorate/consensus/format/roster';
-import { CodedError, hasCode, messageOf, type NodeId, type NodeRuntime, printable } from '@quorate/core';
+import { CodedError, hasCode, messageOf, type NodeId, printable } from '@quorate/core';
 import {
   type Access,
   type Admission,
@@ -21,6 +21,7 @@ import {
   LinkAcceptor,
   LinkDialler,
   type LinkTerms,
+  type NodeRuntime,
   RareWarnings,
   type Transport,
 } from '@quorate/core/internal';

@@ -4,8 +4,8 @@
  */
 
 import { addressesMax, fields } from '@quorate/consensus/format/roster';
-import { integer, list, messageOf, type NodeRuntime, optional, type Timer, text } from '@quorate/core';
-import { finite, RareWarnings } from '@quorate/core/internal';
+import { integer, list, messageOf, optional, type Timer, text } from '@quorate/core';
+import { finite, type NodeRuntime, RareWarnings } from '@quorate/core/internal';
 import type { FileSystem } from '@quorate/storage';
 import { readSealed, writeSealed } from '@quorate/storage/internal';
 import { PeerEvidence, type SyncedPosition } from './peer-evidence.ts';
