@@ -240,24 +240,39 @@ const selfContained = defineConfig({
   },
 });
 
-const needingServer = (kind: string) =>
-  defineConfig({
+/** These assert how long something takes on a real server, so no other file runs beside them. */
+const timedOnServers = [
+  'packages/services/test/etcd/outages.etcd.test.ts',
+  'packages/services/test/postgres/guarantees.postgres.test.ts',
+  'packages/services/test/rows/{contract,fail-overs}.postgres.test.ts',
+];
+
+function needingServer(kind: string) {
+  const all = [`{packages/*/test,examples}/**/*.${kind}.test.ts`];
+  const project = (name: string, include: string[], exclude: string[], maxWorkers: number) => ({
     test: {
-      root,
-      include: [`{packages/*/test,examples}/**/*.${kind}.test.ts`],
-      exclude: neverRun,
+      name,
+      include,
+      exclude: [...exclude, ...neverRun],
       server,
       // The tests of the deployment install packages, for which a proxy may need the extra certificates.
       env: kind === 'deploy' ? {} : env,
       execArgv: execArgvForThreads,
-      tags,
       ...building(timing),
-      reporters: ['default', ...summary],
       testTimeout: 120_000,
       hookTimeout: 120_000,
-      maxWorkers: 1,
+      maxWorkers,
+      sequence: { groupOrder: maxWorkers },
     },
   });
+  const timed = timedOnServers.filter((file) => file.endsWith(`.${kind}.test.ts`));
+  // Each file has a server of its own. When CI reaches these, nothing else is left for the second core.
+  const projects =
+    isInCi && timed.length > 0
+      ? [project(`${kind}-timed`, timed, [], 1), project(kind, all, timed, 2)]
+      : [project(kind, all, [], 1)];
+  return defineConfig({ test: { root, tags, reporters: ['default', ...summary], projects } });
+}
 
 const ofInstallation = (mode: string) =>
   defineConfig({

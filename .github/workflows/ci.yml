@@ -52,6 +52,8 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Use the npm that package.json names
         run: npm install --global "$(node -p 'require("./package.json").packageManager')"
+      - name: Install micromamba, with which the script gets PostgreSQL 18
+        uses: mamba-org/setup-micromamba@v2
       - run: .ci/run ${{ matrix.name }}
 
   quick:
