@@ -79,9 +79,9 @@ export function withHistory(plain: Assignment, losses: number, trace: string | u
 }
 
 /** The task that has the next turn, if it has lost several workers. `state/lost-workers.ts` has the terms. */
-export type Suspect = readonly [losses: number, hasRival: boolean];
+export type Suspect = readonly [losses: number, hasPrimeSuspect: boolean];
 
-/** How a rival runs: no other rival starts during its `watch`, and in a `trial` it is also alone on its worker. */
+/** How a prime suspect runs: no other one starts during its `watch`, and in a `trial` it is also alone on its worker. */
 export type Watch = 'watch' | 'trial';
 
 export interface Taken {
@@ -93,9 +93,9 @@ export interface Taken {
   readonly lastQueue?: string;
   /** Only from `workApart`. */
   readonly suspect?: Suspect;
-  /** Only from `workBeside`. It is taken in addition to the `assignments`. */
+  /** Only from `workBeside`: a prime suspect, in addition to the `assignments`. The name is part of the format. */
   readonly rival?: readonly [assignment: Assignment, watch: Watch];
-  /** Only from `workBeside`: a suspect that still waits, or else a rival. */
+  /** Only from `workBeside`: a suspect that still waits, or else a prime suspect. */
   readonly waiting?: readonly [module: string, jobId: string | null, losses: number];
 }
 

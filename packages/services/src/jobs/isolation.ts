@@ -1,6 +1,6 @@
 /**
- * A worker's part in the rule for suspects: how many it may take, and how long it watches a rival. `state/lost-workers.ts`
- * has the terms. Only a trial keeps it from taking other tasks.
+ * A worker's part in the rule for suspects: how many it may take, and how long it watches a prime suspect.
+ * `state/lost-workers.ts` has the terms. Only a trial keeps it from taking other tasks.
  */
 import type { Clock } from '@quorate/core';
 import type { RareWarnings } from '@quorate/core/internal';
@@ -16,7 +16,7 @@ const suspectsMax = 2 ** 14;
 const firstWatchMs = 10_000;
 
 /** Each stage lasts at most one period. In the stage `room`, the task waits for the worker's other tasks to finish. */
-interface Rival {
+interface PrimeSuspect {
   readonly assignment: Assignment;
   readonly stage: 'room' | Watch;
   readonly untilMs: number;
@@ -27,7 +27,7 @@ export class Isolation {
   readonly #tasks: HeldTasks;
   readonly #warnings: RareWarnings;
   #suspectsWaitSinceMs: number | undefined;
-  #rival: Rival | undefined;
+  #primeSuspect: PrimeSuspect | undefined;
   /** What the state machine believes `kept` to be. */
   #known: Watch | null = null;
 
@@ -39,7 +39,7 @@ export class Isolation {
 
   /** See the command `workBeside`. */
   get kept(): Watch | null {
-    return this.#rival?.stage === 'room' ? 'trial' : (this.#rival?.stage ?? null);
+    return this.#primeSuspect?.stage === 'room' ? 'trial' : (this.#primeSuspect?.stage ?? null);
   }
 
   get hasNews(): boolean {
@@ -57,22 +57,22 @@ export class Isolation {
 
   /** That of a task which is taken, and waits for its trial. */
   get jobs(): number[] {
-    return this.#rival?.stage === 'room' ? [this.#rival.assignment[assignmentAt.job]] : [];
+    return this.#primeSuspect?.stage === 'room' ? [this.#primeSuspect.assignment[assignmentAt.job]] : [];
   }
 
   /** Starts the tasks of an answer. @param kept as the command has said it */
-  add({ assignments, hasMore, rival, waiting }: Taken, kept: Watch | null): void {
-    this.#known = rival?.[1] ?? kept;
-    if (rival?.[1] === 'watch') this.#enter('watch', rival[0]);
-    else if (rival !== undefined) this.#announceTrial(rival[0]);
+  add({ assignments, hasMore, rival: primeSuspect, waiting }: Taken, kept: Watch | null): void {
+    this.#known = primeSuspect?.[1] ?? kept;
+    if (primeSuspect?.[1] === 'watch') this.#enter('watch', primeSuspect[0]);
+    else if (primeSuspect !== undefined) this.#announceTrial(primeSuspect[0]);
     this.#tasks.add(assignments);
-    const isSuspectWaiting = waiting !== undefined && waiting[2] < lossesOf.rival;
+    const isSuspectWaiting = waiting !== undefined && waiting[2] < lossesOf.primeSuspect;
     this.#suspectsWaitSinceMs = isSuspectWaiting
       ? (this.#suspectsWaitSinceMs ?? this.#clock.nowMs())
       : undefined;
     if (waiting === undefined || hasMore || this.#tasks.idle === 0) return;
     this.#warnings.warn(
-      isSuspectWaiting ? 'suspects' : 'rivals',
+      isSuspectWaiting ? 'suspects' : 'primeSuspects',
       `this worker holds back ${describe(...waiting)}. Jobs that may have ended their workers start ` +
         `${isSuspectWaiting ? 'gradually' : 'one at a time'}, and other jobs pass them`,
     );
@@ -83,28 +83,28 @@ export class Isolation {
    * @param isAlone whether the lease holds no other attempt
    */
   startWhenDue(isAlone: boolean): void {
-    const rival = this.#rival;
-    if (rival?.stage !== 'room') return;
-    if (isAlone) this.#enter('trial', rival.assignment);
-    else if (this.#tasks.isDraining || this.#clock.nowMs() >= rival.untilMs)
-      this.#enter('watch', rival.assignment);
+    const primeSuspect = this.#primeSuspect;
+    if (primeSuspect?.stage !== 'room') return;
+    if (isAlone) this.#enter('trial', primeSuspect.assignment);
+    else if (this.#tasks.isDraining || this.#clock.nowMs() >= primeSuspect.untilMs)
+      this.#enter('watch', primeSuspect.assignment);
   }
 
   /** Ends a watch or trial whose time is over, or whose task has ended. */
   review(): void {
-    const rival = this.#rival;
-    if (rival === undefined || rival.stage === 'room') return;
-    const isHeld = this.#tasks.unfinished.some(({ assignment }) => assignment === rival.assignment);
-    if (!isHeld || this.#clock.nowMs() >= rival.untilMs) this.#rival = undefined;
+    const primeSuspect = this.#primeSuspect;
+    if (primeSuspect === undefined || primeSuspect.stage === 'room') return;
+    const isHeld = this.#tasks.unfinished.some(({ assignment }) => assignment === primeSuspect.assignment);
+    if (!isHeld || this.#clock.nowMs() >= primeSuspect.untilMs) this.#primeSuspect = undefined;
   }
 
   /** Hands back the task that waits for its trial, if it is of one of these jobs. */
   drop(jobs: readonly number[]): void {
-    if (this.#rival?.stage !== 'room') return;
-    const [job, index, attempt] = this.#rival.assignment;
+    if (this.#primeSuspect?.stage !== 'room') return;
+    const [job, index, attempt] = this.#primeSuspect.assignment;
     if (!jobs.includes(job)) return;
     this.#tasks.addReport([job, index, attempt, ['release']]);
-    this.#rival = undefined;
+    this.#primeSuspect = undefined;
   }
 
   #announceTrial(assignment: Assignment): void {
@@ -119,8 +119,8 @@ export class Isolation {
     );
   }
 
-  #enter(stage: Rival['stage'], assignment: Assignment): void {
-    this.#rival = { assignment, stage, untilMs: this.#clock.nowMs() + periodMsOf(assignment) };
+  #enter(stage: PrimeSuspect['stage'], assignment: Assignment): void {
+    this.#primeSuspect = { assignment, stage, untilMs: this.#clock.nowMs() + periodMsOf(assignment) };
     if (stage !== 'room') this.#tasks.add([assignment]);
   }
 }
@@ -129,8 +129,8 @@ function lossesIn(assignment: Assignment): number {
   return assignment[assignmentAt.losses] ?? 0;
 }
 
-function periodMsOf(rival: Assignment): number {
-  return firstWatchMs * 2 ** (lossesIn(rival) - lossesOf.rival);
+function periodMsOf(primeSuspect: Assignment): number {
+  return firstWatchMs * 2 ** (lossesIn(primeSuspect) - lossesOf.primeSuspect);
 }
 
 function describe(module: string, jobId: string | null, losses: number): string {

@@ -203,9 +203,9 @@ test('200 jobs that eight kills have interrupted end within 30 seconds', () =>
     expect(await jobs.get(ids[0] as string)).toMatchObject({ losses: 8 });
   }));
 
-/** The job `rival` has lost nine workers, and the tenth has started a long job before it learns that. */
+/** The job `primeSuspect` has lost nine workers, and the tenth has started a long job before it learns that. */
 async function makingRoom(cluster: WorkloadCluster, jobs: Jobs): Promise<WorkerProcess> {
-  await jobs.enqueue(taskUrl, [600_000], { id: 'rival' });
+  await jobs.enqueue(taskUrl, [600_000], { id: 'primeSuspect' });
   const process = new WorkerProcess(cluster, { concurrency: 4 });
   await process.killWhenRunning(Array(9).fill(1));
   await jobs.enqueue(taskUrl, [600_000]);
@@ -214,7 +214,7 @@ async function makingRoom(cluster: WorkloadCluster, jobs: Jobs): Promise<WorkerP
   await cluster.sleep(500);
   expect(process.running).toBe(1);
   expect(process.warnings).toEqual([
-    expect.stringMatching(/holds back all other jobs to try the job "rival".* 10 s/),
+    expect.stringMatching(/holds back all other jobs to try the job "primeSuspect".* 10 s/),
   ]);
   return process;
 }
@@ -236,7 +236,7 @@ test('only one worker makes room, and it stops when the job is cancelled', () =>
     expect(await other.wait(await jobs.enqueue(taskUrl, 0, { queue: 'other' }), { timeoutMs: 500 })).toBe(
       'other',
     );
-    await jobs.cancel('rival');
+    await jobs.cancel('primeSuspect');
     await cluster.sleep(500);
     expect(process.running).toBe(2);
   }));

@@ -135,7 +135,8 @@ describe.each(['enqueue', 'run'] as const)('the failure of a job of %s that has 
 
 describe.each(['enqueue', 'run'] as const)('under version 8, jobs of %s', (way) => {
   const idsOf = ({ assignments }: Taken) => assignments.map((assignment) => assignment[7]);
-  const rivalOf = ({ rival }: Taken) => rival && `${rival[1]} of ${rival[0][7]}`;
+  const primeSuspectOf = ({ rival: primeSuspect }: Taken) =>
+    primeSuspect && `${primeSuspect[1]} of ${primeSuspect[0][7]}`;
 
   /** The jobs `a` and `b` have lost so many workers of version 7. */
   function lost(losses: number): Machine {
@@ -164,18 +165,18 @@ describe.each(['enqueue', 'run'] as const)('under version 8, jobs of %s', (way) 
     ]);
   });
 
-  test('start one at a time as rivals, and fail only on trial', async () => {
+  test('start one at a time as prime suspects, and fail only on trial', async () => {
     const machine = lost(9);
     const [first, second] = [machine.grant(), machine.grant()];
-    expect(rivalOf(await machine.workBeside(first))).toBe('watch of a');
-    expect(rivalOf(await machine.workBeside(second))).toBeUndefined();
+    expect(primeSuspectOf(await machine.workBeside(first))).toBe('watch of a');
+    expect(primeSuspectOf(await machine.workBeside(second))).toBeUndefined();
     await machine.workBeside(first, null, 9, 0);
-    expect(rivalOf(await machine.workBeside(second))).toBe('watch of b');
+    expect(primeSuspectOf(await machine.workBeside(second))).toBe('watch of b');
     machine.passLeaseTime(1_000);
     expect(machine.statesOf('a', 'b')).toEqual(['waiting', 'waiting']);
     machine[way]('fresh');
     const taken = await machine.workBeside(machine.grant());
-    expect([rivalOf(taken), idsOf(taken)]).toEqual(['trial of b', []]);
+    expect([primeSuspectOf(taken), idsOf(taken)]).toEqual(['trial of b', []]);
     await machine.restoreAs(8);
     machine.passLeaseTime(1_000);
     expect(machine.state.query(['job', 'b'])).toMatchObject({ state: 'failed', losses: 11 });
@@ -190,7 +191,7 @@ describe.each(['enqueue', 'run'] as const)('under version 8, jobs of %s', (way) 
       await machine.workBeside(lease);
     }
     machine.passLeaseTime(1_000);
-    expect(rivalOf(await machine.workBeside(lease))).toBe('trial of a');
+    expect(primeSuspectOf(await machine.workBeside(lease))).toBe('trial of a');
     await machine.workBeside(
       lease,
       ({ shared: 'trial', 'given up': 'watch', over: null } as const)[how],
@@ -205,25 +206,25 @@ describe.each(['enqueue', 'run'] as const)('under version 8, jobs of %s', (way) 
     const machine = lost(9);
     await machine.workBeside(machine.grant());
     machine.passLeaseTime(1_000);
-    expect(rivalOf(await machine.workBeside(machine.grant(30_000)))).toBe('trial of a');
+    expect(primeSuspectOf(await machine.workBeside(machine.grant(30_000)))).toBe('trial of a');
     machine.passLeaseTime(30_000);
-    expect(rivalOf(await machine.workBeside(machine.grant()))).toBe('watch of b');
+    expect(primeSuspectOf(await machine.workBeside(machine.grant()))).toBe('watch of b');
     machine.passLeaseTime(29_999);
     const lease = machine.grant();
-    expect(rivalOf(await machine.workBeside(lease))).toBeUndefined();
+    expect(primeSuspectOf(await machine.workBeside(lease))).toBeUndefined();
     machine.passLeaseTime(1);
-    expect(rivalOf(await machine.workBeside(lease))).toBe('trial of b');
+    expect(primeSuspectOf(await machine.workBeside(lease))).toBe('trial of b');
   });
 
-  test('do not wait for long for an accused rival that cannot start', async () => {
+  test('do not wait for long for an accused prime suspect that cannot start', async () => {
     const machine = lost(9);
     await machine.workBeside(machine.grant());
     machine.passLeaseTime(1_000);
     machine.apply(commandKind.changeJob, 'a', 'cancel');
     const lease = machine.grant(60_000);
-    expect(rivalOf(await machine.workBeside(lease))).toBeUndefined();
+    expect(primeSuspectOf(await machine.workBeside(lease))).toBeUndefined();
     machine.passLeaseTime(10_000);
-    expect(rivalOf(await machine.workBeside(lease))).toBe('watch of b');
+    expect(primeSuspectOf(await machine.workBeside(lease))).toBe('watch of b');
   });
 });
 

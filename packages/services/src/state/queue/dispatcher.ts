@@ -11,8 +11,8 @@ import {
   type WaitingTask,
 } from '../lost-workers.ts';
 import type { MachineContext } from '../machine-context.ts';
+import { PrimeSuspectWatch, type PrimeSuspectWatchRow } from './prime-suspect-watch.ts';
 import type { Demand, QueueTable, Selection } from './queue-table.ts';
-import { RivalWatch, type RivalWatchRow } from './rival-watch.ts';
 
 type Queues = Selection['queues'];
 
@@ -21,12 +21,12 @@ export type DispatcherRow =
   | readonly ['watcher', lease: number]
   /** The tasks of `run` and `map` have the next turn. */
   | readonly ['tasksFirst']
-  | RivalWatchRow;
+  | PrimeSuspectWatchRow;
 
 export class Dispatcher {
   readonly #table: QueueTable;
   readonly #tasks: JobTable;
-  readonly #watch: RivalWatch;
+  readonly #watch: PrimeSuspectWatch;
   /** By lease, those that have sent `workApart` or `workBeside`. */
   readonly #workers = new Map<number, Queues>();
   /** The leases of those that have sent `workBeside`. */
@@ -36,7 +36,7 @@ export class Dispatcher {
   constructor(context: MachineContext, table: QueueTable, tasks: JobTable) {
     this.#table = table;
     this.#tasks = tasks;
-    this.#watch = new RivalWatch(context);
+    this.#watch = new PrimeSuspectWatch(context);
   }
 
   hasMore(selection: Selection): boolean {
@@ -63,23 +63,23 @@ export class Dispatcher {
     this.#watchers.add(lease);
     this.#watch.keep(lease, kept);
     const hasJobs = this.#table.hasOpen({ queues, skipped: demand.skipped });
-    const next = count > 0 ? this.#nextRival(demand) : undefined;
-    const rival: Taken['rival'] = next && [
+    const next = count > 0 ? this.#nextPrimeSuspect(demand) : undefined;
+    const primeSuspect: Taken['rival'] = next && [
       this.#table.takeOne(lease, next) ?? this.#tasks.takeOne(lease, next),
       this.#watch.begin(next, lease),
     ];
     const admitted = this.#admitted(demand);
     const taken = this.take(
-      rival === undefined
+      primeSuspect === undefined
         ? admitted
-        : { ...admitted, count: rival[1] === 'trial' ? 0 : count - 1, idle: idle - 1 },
+        : { ...admitted, count: primeSuspect[1] === 'trial' ? 0 : count - 1, idle: idle - 1 },
     );
     const waiting = this.#firstHeld(demand);
     return {
       ...taken,
-      hasMore: taken.hasMore || this.#nextRival(demand) !== undefined,
+      hasMore: taken.hasMore || this.#nextPrimeSuspect(demand) !== undefined,
       ...(hasJobs && { hasJobs }),
-      ...(rival && { rival }),
+      ...(primeSuspect && { rival: primeSuspect }),
       ...(waiting && { waiting: [waiting.module, waiting.id, waiting.losses] }),
     };
   }
@@ -88,18 +88,18 @@ export class Dispatcher {
   isHeldBack(selection: Selection): boolean {
     return (
       !this.hasMore(this.#admitted(selection)) &&
-      this.#nextRival(selection) === undefined &&
+      this.#nextPrimeSuspect(selection) === undefined &&
       this.#firstHeld(selection) !== undefined
     );
   }
 
   /** See the command `workApart`. */
-  takeApart(demand: Demand, lossesMax: number, ignoresRivals: boolean): Taken {
+  takeApart(demand: Demand, lossesMax: number, ignoresPrimeSuspects: boolean): Taken {
     const { lease, queues, skipped } = demand;
     if (!this.#workers.has(lease)) this.#workers.set(lease, queues);
     const hasJobs = this.#table.hasOpen(demand);
-    const yields = !ignoresRivals && this.#hasRivalApart(lossesMax);
-    const taken = this.take({ ...demand, lossesMax: yields ? lossesOf.rivalApart - 1 : lossesMax });
+    const yields = !ignoresPrimeSuspects && this.#hasPrimeSuspectApart(lossesMax);
+    const taken = this.take({ ...demand, lossesMax: yields ? lossesOf.primeSuspectApart - 1 : lossesMax });
     const suspect =
       taken.hasMore &&
       this.nextSuspect({ queues: queues && turnsAfter(queues, taken.lastQueue ?? ''), skipped });
@@ -109,7 +109,7 @@ export class Dispatcher {
   nextSuspect(selection: Selection): Suspect | null {
     const isTask = this.#hasTasksFor(selection) && (this.#areTasksFirst || !this.#table.hasOpen(selection));
     const losses = isTask ? this.#tasks.nextLosses : this.#table.nextLosses(selection);
-    return losses < lossesOf.suspect ? null : [losses, this.#hasRivalApart(losses)];
+    return losses < lossesOf.suspect ? null : [losses, this.#hasPrimeSuspectApart(losses)];
   }
 
   leaseEnded(lease: number, cause: 'expired' | 'revoked'): void {
@@ -159,12 +159,12 @@ export class Dispatcher {
     return this.#watch.holdsSuspects ? { ...wanted, suspects: 0 } : wanted;
   }
 
-  #nextRival(selection: Selection): WaitingTask | undefined {
-    return this.#watch.next((key) => this.#findSuspect(selection, tiers.rival, key));
+  #nextPrimeSuspect(selection: Selection): WaitingTask | undefined {
+    return this.#watch.next((key) => this.#findSuspect(selection, tiers.primeSuspect, key));
   }
 
   #firstHeld(selection: Selection): WaitingTask | undefined {
-    return this.#findSuspect(selection, tiers.suspect) ?? this.#findSuspect(selection, tiers.rival);
+    return this.#findSuspect(selection, tiers.suspect) ?? this.#findSuspect(selection, tiers.primeSuspect);
   }
 
   #findSuspect(selection: Selection, tier: Tier, key?: TaskKey): WaitingTask | undefined {
@@ -176,9 +176,9 @@ export class Dispatcher {
     return this.#tasks.hasTurns(selection) && servesTasks(selection);
   }
 
-  #hasRivalApart(losses: number): boolean {
-    const { rivalApart } = lossesOf;
-    return losses >= rivalApart && this.#attempts().some((other) => other.losses >= rivalApart);
+  #hasPrimeSuspectApart(losses: number): boolean {
+    const { primeSuspectApart } = lossesOf;
+    return losses >= primeSuspectApart && this.#attempts().some((other) => other.losses >= primeSuspectApart);
   }
 
   #attempts(): RunningTask[] {

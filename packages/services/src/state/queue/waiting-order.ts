@@ -19,7 +19,7 @@ export class WaitingOrder {
   }
 
   get hasSuspects(): boolean {
-    return this.first([], tiers.rival, tiers.suspect) !== undefined;
+    return this.first([], tiers.primeSuspect, tiers.suspect) !== undefined;
   }
 
   /** The number of the first job in these tiers that is of none of the skipped modules. */

@@ -1,6 +1,7 @@
 /**
- * The one rival in the cluster that is being watched. No other rival starts meanwhile, so if its worker is lost, it is the
- * likely cause, and is *accused*. Its next attempt is a *trial*, which it runs alone. Only a task on trial can fail for a loss.
+ * The one prime suspect in the cluster that is being watched. No other one starts meanwhile, so if its worker is lost, it
+ * is the likely cause, and is *accused*. Its next attempt is a *trial*, which it runs alone. Only a task on trial can
+ * fail for a loss.
  *
  * The worker decides how long a watch or a trial lasts (`jobs/isolation.ts`). All times here are lease time.
  */
@@ -8,7 +9,7 @@ import type { Watch } from '../../format/job-messages.ts';
 import { lossesOf, type RunningTask, type TaskKey } from '../lost-workers.ts';
 import type { MachineContext } from '../machine-context.ts';
 
-/** So long the other rivals leave the next turn to the accused one, whose worker may have to restart first. It never changes. */
+/** So long the others leave the next turn to the accused one, whose worker may have to restart first. It never changes. */
 const precedenceMs = 10_000;
 
 /** A stored format. */
@@ -16,9 +17,10 @@ type Subject =
   | (TaskKey & { readonly stage: 'accused'; readonly untilMs: number })
   | (TaskKey & { readonly stage: Watch; readonly worker: number; readonly sinceMs: number });
 
-export type RivalWatchRow = readonly ['rivalWatch', subject: Subject | null, nextTrialAtMs: number];
+/** Its tag is stored, and so keeps its name. */
+export type PrimeSuspectWatchRow = readonly ['rivalWatch', subject: Subject | null, nextTrialAtMs: number];
 
-export class RivalWatch {
+export class PrimeSuspectWatch {
   readonly #context: MachineContext;
   #subject: Subject | null = null;
   /** After a trial, the other jobs get as much time as it took. */
@@ -38,10 +40,12 @@ export class RivalWatch {
   }
 
   /**
-   * The rival that a worker may start now.
-   * @param find returns this rival, or the first of all, if it waits and the worker can take it
+   * The prime suspect that a worker may start now.
+   * @param find returns this prime suspect, or the first of all, if it waits and the worker can take it
    */
-  next<Rival extends TaskKey>(find: (key?: TaskKey) => Rival | undefined): Rival | undefined {
+  next<PrimeSuspect extends TaskKey>(
+    find: (key?: TaskKey) => PrimeSuspect | undefined,
+  ): PrimeSuspect | undefined {
     const subject = this.#subject;
     if (subject === null) return find();
     if (subject.stage !== 'accused' || this.#nowMs < this.#nextTrialAtMs) return undefined;
@@ -73,20 +77,20 @@ export class RivalWatch {
     const isGuilty = watched !== undefined && this.#subject?.stage === 'trial' && lost.length === 1;
     this.keep(worker, null);
     if (isGuilty) return true;
-    const accused = watched ?? (this.#subject === null ? firstNewRival(lost, attempts) : undefined);
+    const accused = watched ?? (this.#subject === null ? firstNewPrimeSuspect(lost, attempts) : undefined);
     if (accused === undefined) return false;
     const untilMs = Math.max(this.#nowMs, this.#nextTrialAtMs) + precedenceMs;
     this.#subject = { job: accused.job, index: accused.index, stage: 'accused', untilMs };
     return false;
   }
 
-  rows(): RivalWatchRow[] {
+  rows(): PrimeSuspectWatchRow[] {
     return this.#subject === null && this.#nextTrialAtMs === 0
       ? []
       : [['rivalWatch', this.#subject, this.#nextTrialAtMs]];
   }
 
-  add(row: RivalWatchRow): void {
+  add(row: PrimeSuspectWatchRow): void {
     [, this.#subject, this.#nextTrialAtMs] = row;
   }
 
@@ -100,12 +104,16 @@ export class RivalWatch {
 }
 
 /**
- * The oldest task that this loss makes a rival. Accusing it spares a watch, so a task that is the only cause fails at its
- * tenth loss. There is none while a rival runs, because that one could end the trial from another worker of its process.
+ * The oldest task that this loss makes a prime suspect. Accusing it spares a watch, so a task that is the only cause
+ * fails at its tenth loss. There is none while a prime suspect runs, because that one could end the trial from another
+ * worker of its process.
  */
-function firstNewRival(lost: readonly RunningTask[], all: readonly RunningTask[]): RunningTask | undefined {
-  if (all.some(({ losses }) => losses >= lossesOf.rival)) return undefined;
+function firstNewPrimeSuspect(
+  lost: readonly RunningTask[],
+  all: readonly RunningTask[],
+): RunningTask | undefined {
+  if (all.some(({ losses }) => losses >= lossesOf.primeSuspect)) return undefined;
   return lost
-    .filter(({ losses }) => losses === lossesOf.rival - 1)
+    .filter(({ losses }) => losses === lossesOf.primeSuspect - 1)
     .sort((one, other) => one.job - other.job || one.index - other.index)[0];
 }
