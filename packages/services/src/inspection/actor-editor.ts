@@ -10,7 +10,8 @@ import { readHeads, reindex } from '../actors/indexes/index-upkeep.ts';
 import { actorCommandKind, type CallCommand, indexedActorsVersion } from '../actors/message.ts';
 import { packState, stateToBytes } from '../actors/packed-state.ts';
 import { checkedRepair, lowestTag } from '../actors/replicated/repair.ts';
-import { checkName } from '../format/limits.ts';
+import { isTransaction } from '../actors/transactions.ts';
+import { checkName, invalid } from '../format/limits.ts';
 import type { ActorInspector, ShownActor } from './actor-inspector.ts';
 import { findWorkflows } from './find-workflows.ts';
 import { findRunningActors } from './running-actors.ts';
@@ -78,6 +79,7 @@ export class ActorEditor {
     key?: string,
   ): Promise<unknown> {
     checkName('id', id);
+    if (isTransaction(method)) throw invalid('method', method, 'a method of the actor');
     const hasVersion = await this.#hasVersion();
     const plain: CallCommand = hasVersion
       ? [actorCommandKind.call, id, method, args]

@@ -10,10 +10,13 @@ import {
   actorCommandKind as kind,
 } from '../../src/actors/message.ts';
 import type { createEffectMachine } from '../../src/actors/replicated/effect-machine.ts';
+import { transactionPrefix } from '../../src/actors/transactions.ts';
 
 const context = { position: 1, timeMs: 0, leaseTimeMs: 0, random: () => 0, notify: () => undefined };
 export const call = (id: string, method: string, ...args: unknown[]) =>
   [kind.call, id, method, args] as const;
+export const transaction = (ids: readonly string[], name: string, ...args: unknown[]) =>
+  call(ids[0] as string, transactionPrefix + name, ids, ...args);
 export type Machine = ReturnType<typeof createEffectMachine>;
 export type Entry = Extract<Prepared, object>;
 

@@ -8,6 +8,7 @@ import { AvailableKv, type Collection, DurableActors, Files, Jobs, Kv, Names } f
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { expectQueries, ticketsModule } from '../actors/indexes/desk.ts';
 import { accountModule, openAccounts } from '../actors/open-accounts.ts';
+import { expectTransactions, walletsModule } from '../actors/transactions/contract.ts';
 import type { Deploy } from '../auctions/closing-auctions.ts';
 import { exact } from './exact-watches.ts';
 import { debtsModule, errorOf, expectKeptRejections, keeping, openDebts } from './kept-rejections.ts';
@@ -28,6 +29,7 @@ const stateMachines = {
   notebook: new URL('../actors/notebook.mjs', import.meta.url),
   journal: new URL('../actors/journal.mjs', import.meta.url),
   debts: debtsModule,
+  wallets: walletsModule,
   tickets: ticketsModule(),
   left: accountModule,
   right: accountModule,
@@ -140,6 +142,9 @@ export function testContract(deploy: Deploy): void {
 
   test('all attempts with one key get the same rejection, which changes no actor', () =>
     expectKeptRejections(first, caller));
+
+  test('a transaction changes all its actors or none, whichever process calls it', () =>
+    expectTransactions(first, caller));
 
   test('read and pending show what another process has just done to an actor', async () => {
     const { default: journal } = await import(stateMachines.journal.href);

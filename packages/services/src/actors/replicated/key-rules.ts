@@ -2,6 +2,7 @@
 import { encodeValue } from '@quorate/core';
 import { fromStored, type StoredValue } from '../../format/value.ts';
 import { keyReused } from '../message.ts';
+import { isHolder } from '../transactions.ts';
 import type { AddedKey, Failure, LoggedKeyedCall } from './effects.ts';
 import type { Answer, IdempotencyKeys } from './pages/idempotency-keys.ts';
 
@@ -39,8 +40,8 @@ export function firstOutcomeOf(
   const answer = keys.get(id, key);
   if (answer === undefined || answer.fingerprint === fingerprint) return answer?.result;
   if (answer.fingerprint === rejectionMark + fingerprint) return fromStored<KeptRejection>(answer.result);
-  throw {
-    code: keyReused,
-    message: `the call had no effect: its idempotency key was used for another method or other arguments. The key is ${JSON.stringify(key)}, and the actor ${JSON.stringify(id)}`,
-  };
+  const message = isHolder(id)
+    ? `the transaction had no effect: a key names one transaction, and the idempotency key ${JSON.stringify(key)} was used with another name, other arguments, other ids or another order of ids`
+    : `the call had no effect: its idempotency key was used for another method or other arguments. The key is ${JSON.stringify(key)}, and the actor ${JSON.stringify(id)}`;
+  throw { code: keyReused, message };
 }

@@ -77,6 +77,7 @@ export class HandlerRun implements DurableActor {
   #timers: Actor['timers'];
   #timerWarning: string | undefined;
   #isRemoved = false;
+  #onRemoval: (() => void) | undefined;
   #hasReadTime = false;
   #hasEnded = false;
 
@@ -102,6 +103,10 @@ export class HandlerRun implements DurableActor {
 
   get hasReadTime(): boolean {
     return this.#hasReadTime;
+  }
+
+  get isRemoved(): boolean {
+    return this.#isRemoved;
   }
 
   get collections(): object {
@@ -139,6 +144,7 @@ export class HandlerRun implements DurableActor {
   readonly remove = (): void => {
     this.#requireRunning('remove');
     this.#isRemoved = true;
+    this.#onRemoval?.();
   };
 
   /** It is a getter, so that a turn which sends nothing allocates nothing. */
@@ -184,6 +190,21 @@ export class HandlerRun implements DurableActor {
         },
       );
     };
+  }
+
+  watchRemoval(listener: () => void): void {
+    this.#onRemoval = listener;
+  }
+
+  /** A copy of all that a removal discards, to be compared with a later one. */
+  contents(): unknown {
+    const others = [this.#timers, this.#collections?.written()];
+    try {
+      return [packState(this.state), others];
+    } catch {
+      // The state of a removed actor need not be storable.
+      return others;
+    }
   }
 
   /** From now on, a callback that the handler has left behind gets an error instead of having no effect. */

@@ -90,7 +90,7 @@ test('a member that has missed the upgrade from 0.4.0 catches up by a snapshot',
 test('the callers of all releases are served, and those of a version only if the app says so', () => {
   const code = { state: {}, methods: {} };
   const previous = defineDurableActor({ ...code, version: 1 });
-  const own = [2 ** 30, 2 ** 30 + 1, 2 ** 30 + 2, 2 ** 30 + 3, 2 ** 30 + 4];
+  const own = [2 ** 30, 2 ** 30 + 1, 2 ** 30 + 2, 2 ** 30 + 3, 2 ** 30 + 4, 2 ** 30 + 5];
   expect(servedVersionsOf(tally)).toEqual(own);
   expect(servedVersionsOf(defineDurableActor({ ...code, previous }))).toEqual([1, ...own]);
   expect(servedVersionsOf(defineDurableActor({ ...code, previous, servesPrevious: false }))).toEqual(own);

@@ -38,7 +38,7 @@ test.concurrent.each([
   [
     'a missing check of the version',
     'is lost',
-    replacing('actor_store_1', 'AND l.version = c.base FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
+    replacing('actor_store_1', 'AND l.version = c.loaded FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
   ],
 ])('the audit finds %s', { tags: ['long'], timeout: 300_000 }, async (_, finding, plant) => {
   const { violations } = await audit({ seed, seconds: 0, faults: Array(6).fill('lose answers'), plant });
