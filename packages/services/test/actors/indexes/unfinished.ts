@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import { idsOf, patient, type Tickets, ticketsModule } from './desk.ts';
 import { definitionAt } from './tickets.mjs';
 
@@ -30,10 +30,11 @@ export async function expectIndexesFinish(
   expect(idsOf(await stale.query('byTag', { prefix: ['x'] }, patient))).toEqual(current);
   expect(idsOf(await stale.query('byTag', { prefix: ['y'] }, patient))).toEqual(inBoth('changed'));
 
-  const metrics = () => cluster.prometheus(patient);
-  await expect
-    .poll(metrics, { timeout: patient.timeoutMs })
-    .toContain('backfill_actors{definition="scanning"} 512');
+  await vi.waitFor(
+    async () =>
+      expect(await cluster.prometheus(patient)).toContain('backfill_actors{definition="scanning"} 512'),
+    { timeout: patient.timeoutMs, interval: 200 },
+  );
   await using scanning: Tickets = await open('scanning');
   const page = await scanning.query('byLead', { prefix: ['ada'], limit: 1_000 }, patient);
   expect(idsOf(page)).toEqual(Array.from({ length: 600 }, (_, rank) => `t${rank}`).sort());
