@@ -4,7 +4,7 @@ import type { CallOptions } from '@quorate/consensus';
 import { CodedError } from '@quorate/core';
 import { openCursor, sealCursor } from '../actors/indexes/cursors.ts';
 import { sinceNameOf } from '../actors/indexes/declared-index.ts';
-import { type Head, unpackHead } from '../actors/indexes/index-head.ts';
+import { type Head, latestGenerationOf, unpackHead } from '../actors/indexes/index-head.ts';
 import { fieldsMax } from '../actors/indexes/index-keys.ts';
 import { unpackPage } from '../actors/indexes/index-page.ts';
 import { readHeads } from '../actors/indexes/index-upkeep.ts';
@@ -21,8 +21,7 @@ export interface ShownEntries {
   readonly count: number;
 }
 
-/** The group does not know the names of the fields. */
-const fields = Array.from({ length: fieldsMax }, (_, at) => `field ${at + 1}`);
+const unknownFields = Array.from({ length: fieldsMax }, (_, at) => `field ${at + 1}`);
 
 export class IndexInspector {
   readonly name: string;
@@ -30,23 +29,30 @@ export class IndexInspector {
   readonly key: string;
   /** Whether code that lacks it has run for an hour, and none that has it. */
   readonly isUnused: boolean;
+  /** Whether the code that has started last lacks it. */
+  readonly isSuperseded: boolean;
+  /** Undefined until code that records them has opened the actors. */
+  readonly fields: readonly string[] | undefined;
   readonly #group: ActorGroup;
   readonly #identity: Bytes;
   readonly #head: Head;
 
   static async all(group: ActorGroup, limits: CallOptions): Promise<IndexInspector[]> {
-    return Array.from(
-      (await readHeads(group, limits)) ?? [],
-      ([identity, head]) => new IndexInspector(group, identity, unpackHead(head)),
-    )
-      .filter((one) => one.#head.status !== indexStatus.dropped)
+    const heads = [...((await readHeads(group, limits)) ?? [])]
+      .map(([identity, head]) => ({ identity, head: unpackHead(head) }))
+      .filter(({ head }) => head.status !== indexStatus.dropped);
+    const latest = latestGenerationOf(heads.flatMap(({ head }) => (head.unusedHours > 0 ? [] : head)));
+    return heads
+      .map(({ identity, head }) => new IndexInspector(group, identity, head, latest))
       .sort((one, other) => (one.name + one.key < other.name + other.key ? -1 : 1));
   }
 
-  private constructor(group: ActorGroup, identity: Bytes, head: Head) {
+  private constructor(group: ActorGroup, identity: Bytes, head: Head, latestGeneration: number) {
     this.name = head.name;
     this.key = sinceNameOf(identity);
     this.isUnused = head.unusedHours > 0;
+    this.isSuperseded = (head.declaration?.generation ?? 0) < latestGeneration;
+    this.fields = head.declaration?.fields;
     this.#group = group;
     this.#identity = identity;
     this.#head = head;
@@ -58,6 +64,7 @@ export class IndexInspector {
    */
   async query(options: object, limits: CallOptions): Promise<ShownEntries> {
     const { name, secret, scanned } = this.#head;
+    const { fields = unknownFields } = this;
     const { range, after } = queryOf({ name, identity: this.#identity, fields, arrayAt: -1 }, options);
     const key = after === undefined ? undefined : openCursor(secret, after);
     if (after !== undefined && key === undefined)

@@ -9,6 +9,7 @@ import { type Head, unpackHead } from '../../../src/actors/indexes/index-head.ts
 import { readHeads, reindex } from '../../../src/actors/indexes/index-upkeep.ts';
 import { type ActorGroup, effectsVersion } from '../../../src/actors/message.ts';
 import { ActorEditor } from '../../../src/inspection/actor-editor.ts';
+import { IndexInspector } from '../../../src/inspection/index-inspector.ts';
 import { findRunningActors } from '../../../src/inspection/running-actors.ts';
 import { idsOf, patient, store, type Tickets } from './desk.ts';
 
@@ -224,6 +225,23 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
     await store(tickets, { b: {} });
     expect(idsOf(await ofOwner(tickets, 'ADA'))).toEqual(['a', 'b', 'c']);
     expect(await tickets.get('c', patient)).toMatchObject({ owner: 'ADA' });
+  },
+
+  async 'the stored indexes tell their fields, and which of them the latest code has'(deploy) {
+    const currentAfter = async (release: string, expected: string[]): Promise<void> => {
+      const { cluster } = await deploy(release);
+      const group = await groupOf(cluster);
+      const current = async () =>
+        (await IndexInspector.all(group, patient)).flatMap((one) =>
+          one.isSuperseded ? [] : `${one.fields}`,
+        );
+      for (let looks = 0; looks < 1_000 && (await current()).length !== expected.length; looks++)
+        await pause(cluster.clock, 20);
+      expect(await current()).toEqual(expected);
+    };
+    await currentAfter('indexed', ['due', 'owner,rank', 'tags,rank']);
+    await currentAfter('onlyByDue', ['due']);
+    await currentAfter('indexed', ['due', 'owner,rank', 'tags,rank']);
   },
 
   async 'an index can come back together with a migration of its field'(deploy) {
