@@ -1,6 +1,7 @@
 /** The names, conditions and findings of runs, in the same words for the terminal and the HTML report. */
 
 import { slowKindOf } from '../conditions/faults/slow-faults.ts';
+import { nodeNames } from '../conditions/latency/link-options.ts';
 import type { Account } from '../measurement/account.ts';
 import { failedMs, latencyOf } from '../measurement/latencies.ts';
 import { textBytesMin } from '../measurement/load/register-command.ts';
@@ -15,6 +16,7 @@ import type {
   Variant,
   WriteAudit,
 } from '../measurement/result.ts';
+import { groupedBy } from '../measurement/samples.ts';
 import {
   showElection,
   showLayout,
@@ -223,14 +225,36 @@ export function findingsOf(run: RunResult): string[] {
 }
 
 /** It matters which node leads with a matrix of delays, and when the followers are not equally fit to lead. */
-function leaderLines({ linkDelayMs, faults, runningCluster, clientsAt, leaders = [] }: RunResult): string[] {
+function leaderLines(run: RunResult): string[] {
+  const { linkDelayMs, faults, runningCluster, clientsAt, leaders = [] } = run;
   const kinds = ['lagging-kill', 'quorum-loss', 'constrained-election', 'chained'];
   const matters =
     runningCluster !== undefined ||
     clientsAt !== undefined ||
     typeof linkDelayMs === 'object' ||
     faults.some(({ kind }) => kinds.includes(kind) || slowKindOf(kind) !== undefined);
-  return matters && leaders.length > 0 ? [`led by ${leaders.join(', then ')}`] : [];
+  return matters && leaders.length > 0
+    ? [`led by ${leaders.map((node) => showPlace(node, run.regions)).join(', then ')}`]
+    : [];
+}
+
+export function showPlace(node: string, regions: RunResult['regions']): string {
+  const region = regions?.[nodeNames.indexOf(node)];
+  return region === undefined ? node : `${node} in ${region}`;
+}
+
+/** Puts the rows of different algorithms next to each other. @param partOf tells apart the rows of one run */
+export function sideBySide<Row>(
+  rows: readonly Row[],
+  runOf: (row: Row) => RunResult,
+  partOf: (row: Row) => string = () => '',
+): Row[] {
+  return groupedBy(rows, (row) => JSON.stringify([settingsOf(runOf(row)), partOf(row)])).flat();
+}
+
+/** Algorithms can be compared only in runs that agree in all of these. */
+export function settingsOf(run: RunResult): string[] {
+  return [run.workload ?? workloadDefault, ...showLayout(run), ...showSwept(run), showLoad(run)];
 }
 
 function conflictLines(conflicts: ConflictCounts | undefined): string[] {

@@ -7,7 +7,7 @@ import { showLayout } from '../measurement/settings-text.ts';
 import { showCount, showMs } from '../platform/numbers.ts';
 import { repeatKey } from '../runner/run/medians.ts';
 import { showSwept } from '../runner/run/sweep.ts';
-import { kinds, showAlgorithm } from './figures.ts';
+import { kinds, showAlgorithm, sideBySide } from './figures.ts';
 import { outageMsOf, type Spread, showOutageMs, spreadOf } from './spread.ts';
 
 export interface SweptFigure {
@@ -92,7 +92,9 @@ export function sweepAnswer(runs: readonly RunResult[]): SweepAnswer | undefined
     option,
     values: valuesOf(option),
     figures: figures.filter(({ of }) => spreadOf(runs.map(of)) !== undefined),
-    rows: groupedBy(rows, ({ value }) => value).flat(),
+    rows: groupedBy(rows, ({ value }) => value).flatMap((alike) =>
+      sideBySide(alike, ({ repeats }) => repeats[0]),
+    ),
   };
 }
 

@@ -68,6 +68,20 @@ test('the tables name the region of each client', () => {
   expect(ofClients.map(({ rows }) => rows.at(-1)?.part)).toEqual(['a in eu', 'a in eu, slow-disk']);
 });
 
+test('the tables name the regions of the leaders, and how often each has won', () => {
+  const ledBy = (...winners: string[]) =>
+    latencyBreakdowns(
+      winners.map((winner, at) => ({
+        ...slowRun('write'),
+        regions: ['eu', 'us', 'asia'],
+        leaders: ['a', winner],
+        repeat: at + 1,
+      })),
+    )[1]?.rows[0]?.leaders;
+  expect(ledBy('b')).toBe('eu, then us');
+  expect(ledBy('b', 'c', 'b')).toBe('eu, then us (2 of 3 runs); eu, then asia (1 of 3 runs)');
+});
+
 test('the band of a fault has the operations that were in flight when it struck, and counts the stalled ones', () => {
   const meter = afterCalm();
   meter.record('ok', 99, 100);

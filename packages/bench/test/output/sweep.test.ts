@@ -52,6 +52,36 @@ test('the page of a sweep shows one table and one chart, and folds the rest', ()
   expect(textOf(open)).toContain('100-200, raft raft 140 110–190 2 1–3 22.0');
 });
 
+test('the table of a sweep says which differences are noise, or that one run cannot tell', () => {
+  const openText = (some: RunResult[]) =>
+    textOf(renderReport(sampleResult({ runs: some })).split('<details>')[0] ?? '');
+  const slower = runs.map((run) =>
+    run.algorithm === 'multi-paxos' && run.swept?.['election-timeout'] === '500-1000'
+      ? { ...run, faults: lasting(5_000 + (run.repeat ?? 0)) }
+      : run,
+  );
+  expect(openText(slower)).toMatch(
+    /100-200, multi-paxos .* against raft, within noise: [^.;]*outage\. .*500-1000, multi-paxos .*higher beyond noise: outage\./,
+  );
+  expect(openText(runs.filter(({ repeat }) => repeat === 1))).toContain('One run cannot tell');
+});
+
+test('in every table of the report, the algorithms under the same conditions follow each other', () => {
+  const names = ['raft', 'multi-paxos'];
+  const apart = ['1', '2'].flatMap((keys) =>
+    names.flatMap((algorithm) =>
+      [1, 64].map((clients) => sampleRun({ algorithm, clients, swept: { keys } })),
+    ),
+  );
+  const orders = [...renderReport(sampleResult({ runs: apart })).matchAll(/<tbody>.*?<\/tbody>/gs)]
+    .map(([body]) =>
+      Array.from(body.matchAll(/<th scope="row">(?:(?!<\/th>).)*?(raft|multi-paxos)/g), ([, name]) => name),
+    )
+    .filter((order) => order.length > 0);
+  expect(orders.length).toBeGreaterThan(1);
+  for (const order of orders) expect(order).toEqual(order.map((_, at) => names[at % 2]));
+});
+
 test('the terminal begins with the same table', () => {
   for (const text of [resultText(sweep), summaryText(sweep)]) {
     expect(text.split('┌')[1]).toMatch(/100-200 +│ raft +│ +140 │ +2 │.*\n.*110–190 │ +1–3 │/);

@@ -3,10 +3,7 @@
 import { failedMs, latencyOf } from '../../measurement/latencies.ts';
 import type { RunResult } from '../../measurement/result.ts';
 import { groupedBy } from '../../measurement/samples.ts';
-import { showLayout } from '../../measurement/settings-text.ts';
-import { showSwept } from '../../runner/run/sweep.ts';
-import { workloadDefault } from '../../workloads/kinds.ts';
-import { isMixed, showAlgorithm, showLoad, splitLatencies } from '../figures.ts';
+import { isMixed, settingsOf, showAlgorithm, splitLatencies } from '../figures.ts';
 import { longestGapMs } from './comparison.ts';
 import { holmThreshold, type RatioTest, testRatio } from './significance.ts';
 
@@ -26,9 +23,28 @@ export function singleRunNoise(algorithms: readonly string[]): string[] {
 }
 
 export function runNoise(runs: readonly RunResult[]): string[] {
-  const samples = runs.map((run) => ({
+  return noiseStatements(runs.map(sampleOf), '--repeat 5');
+}
+
+/** For a table that shows the conditions itself: the statement on each run that has repeats and a rival. */
+export function verdictsOfRuns(runs: readonly RunResult[]): Map<RunResult, string> {
+  const pairs = judgedPairs(runs.map((run) => ({ ...sampleOf(run), run })));
+  if (!pairs.some(({ isRepeated }) => isRepeated)) return new Map();
+  return new Map(
+    pairs.flatMap(({ other, name, verdicts }) => {
+      const lists = groupedBy(verdicts, ({ verdict }) => verdict).map(
+        (alike) =>
+          `${alike[0].verdict.replace(/^(is|has) /, '')}: ${alike.map(({ figure }) => figure).join(', ')}`,
+      );
+      return other.map(({ run }) => [run, `${name}, ${lists.join('; ')}.`] as const);
+    }),
+  );
+}
+
+function sampleOf(run: RunResult): Sample {
+  return {
     algorithm: showAlgorithm(run),
-    conditions: [run.workload ?? workloadDefault, ...showLayout(run), ...showSwept(run), showLoad(run)],
+    conditions: settingsOf(run),
     figures: {
       throughput: run.throughputPerSecond,
       ...(isMixed(run)
@@ -36,21 +52,28 @@ export function runNoise(runs: readonly RunResult[]): string[] {
         : { p50: latencyOf(run.latencyMs, 'p50'), p99: latencyOf(run.latencyMs, 'p99') }),
       ...(run.faults.length > 0 && { outage: longestGapMs(run) }),
     },
-  }));
-  return noiseStatements(samples, '--repeat 5');
+  };
 }
 
-/**
- * Compares each algorithm with the first one under the same conditions, with one correction over all figures.
- * @param moreSamples the option to suggest if there are too few samples
- */
+/** @param moreSamples the option to suggest if there are too few samples */
 export function noiseStatements(samples: readonly Sample[], moreSamples: string): string[] {
-  const pairs = groupedBy(samples, ({ conditions }) => JSON.stringify(conditions)).flatMap((alike) => {
-    const [{ algorithm, conditions, figures }] = alike;
-    const [baseline = [], ...others] = groupedBy(alike, (sample) => sample.algorithm);
+  const pairs = judgedPairs(samples);
+  if (pairs.length === 0) return [];
+  if (!pairs.some(({ isRepeated }) => isRepeated)) return [`${cannotTell} Use ${moreSamples}.`];
+  return pairs.map(({ name, other: [{ conditions }], verdicts }) => {
     const varying = conditions.filter((one) => samples.some((sample) => !sample.conditions.includes(one)));
+    return `${[name, ...varying].join(', ')}: ${verdicts.map(({ figure, verdict }) => `${figure} ${verdict}`).join('; ')}.`;
+  });
+}
+
+/** Compares each algorithm with the first one under the same conditions, with one correction over all figures. */
+function judgedPairs<One extends Sample>(samples: readonly One[]) {
+  const pairs = groupedBy(samples, ({ conditions }) => JSON.stringify(conditions)).flatMap((alike) => {
+    const [{ algorithm, figures }] = alike;
+    const [baseline = [], ...others] = groupedBy(alike, (sample) => sample.algorithm);
     return others.map((other) => ({
-      name: [`${other[0].algorithm} against ${algorithm}`, ...varying].join(', '),
+      other,
+      name: `${other[0].algorithm} against ${algorithm}`,
       isRepeated: Math.max(baseline.length, other.length) > 1,
       tests: Object.keys(figures).map((figure) => ({
         figure,
@@ -59,13 +82,14 @@ export function noiseStatements(samples: readonly Sample[], moreSamples: string)
       })),
     }));
   });
-  if (pairs.length === 0) return [];
-  if (!pairs.some(({ isRepeated }) => isRepeated)) return [`${cannotTell} Use ${moreSamples}.`];
   const threshold = holmThreshold(pairs.flatMap(({ tests }) => tests.flatMap(({ test }) => test?.p ?? [])));
-  return pairs.map(
-    ({ name, tests }) =>
-      `${name}: ${tests.map(({ figure, test, failures }) => `${figure} ${failures ?? verdictOf(test, threshold)}`).join('; ')}.`,
-  );
+  return pairs.map(({ tests, ...pair }) => ({
+    ...pair,
+    verdicts: tests.map(({ figure, test, failures }) => ({
+      figure,
+      verdict: failures ?? verdictOf(test, threshold),
+    })),
+  }));
 }
 
 function testFigure(

@@ -2,13 +2,11 @@
 
 import type { RunResult } from '../../measurement/result.ts';
 import { groupedBy } from '../../measurement/samples.ts';
-import { showLayout } from '../../measurement/settings-text.ts';
 import { showCount } from '../../platform/numbers.ts';
-import { showSwept } from '../../runner/run/sweep.ts';
-import { workloadDefault } from '../../workloads/kinds.ts';
 import { plotOf } from '../charts/line-chart.ts';
 import { sweepPanels } from '../charts/sweep-chart.ts';
-import { showAlgorithm, showLoad } from '../figures.ts';
+import { runNoise, verdictsOfRuns } from '../compare/noise.ts';
+import { settingsOf, showAlgorithm } from '../figures.ts';
 import { outageMsOf, type ShownSpread, showOutageMs, showSpread, spreadOf } from '../spread.ts';
 import { errorsIn, type SweepAnswer, type SweepRow, showSweepMethod, spreadIn } from '../sweep-answer.ts';
 import { legendOf } from './comparison-sections.ts';
@@ -24,15 +22,24 @@ export function sweepSection(answer: SweepAnswer, setup: readonly string[]): Htm
   const { option, figures, rows } = answer;
   const heads = figures.map(({ name, unit }) => (unit ? `${name}, ${unit}` : name));
   const hasErrors = rows.some((row) => errorsIn(row) > 0);
+  const runs = rows.flatMap(({ repeats }) => repeats);
+  const verdicts = verdictsOfRuns(runs);
+  const verdictRow = ({ repeats: [run] }: SweepRow): Html => {
+    const verdict = verdicts.get(run);
+    if (verdict === undefined) return html``;
+    const columns = 1 + heads.length + Number(hasErrors);
+    return html`<tr class="noise"><td class="off-card"></td><td colspan="${columns}">${wholeWords(verdict)}</td></tr>`;
+  };
   const line = (row: SweepRow): Html =>
     html`<tr><th scope="row"><span class="on-card">${option} </span>${wholeWords(row.value)}<span class="on-card">, ${wholeWords(row.name)}</span></th><td class="name off-card" data-label="algorithm">${wholeWords(row.name)}</td>
 ${figures.map((one, at) => spreadCell(heads[at] ?? '', showSpread(spreadIn(row, one), one.show)))}
-${hasErrors ? cell('errors in all', showCount(errorsIn(row))) : []}</tr>`;
+${hasErrors ? cell('errors in all', showCount(errorsIn(row))) : []}</tr>${verdictRow(row)}`;
   const panels = sweepPanels(answer);
   const { lines = [], x } = panels[0] ?? {};
   return html`<section class="sweep">
 <h2>The sweep of ${option}</h2>
 <p class="options">${wholeWords(showSweepMethod(answer))}</p>
+${verdicts.size > 0 ? [] : runNoise(runs).map((statement) => html`<p>${wholeWords(statement)}</p>`)}
 <div class="scroll"><table class="figures cards">
 <thead><tr><th class="name">${option}</th><th class="name">algorithm</th>${heads.map((head) => html`<th>${head}</th>`)}${hasErrors ? html`<th>errors in all</th>` : []}</tr></thead>
 <tbody>${rows.map(line)}</tbody>
@@ -77,9 +84,4 @@ ${isRepeated ? html`<p class="options">The median of the repeats, with the lowes
 <tbody>${rows}</tbody>
 </table></div>
 </section>`;
-}
-
-function settingsOf(run: RunResult): string[] {
-  const { workload = workloadDefault, shards, span } = run;
-  return [workload, ...showLayout({ shards, span }), ...showSwept(run), showLoad(run)];
 }

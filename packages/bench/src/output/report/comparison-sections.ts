@@ -6,6 +6,7 @@ import { runMedians } from '../../runner/run/medians.ts';
 import type { Breakdown } from '../breakdowns.ts';
 import { chartSets } from '../charts/chart-sets.ts';
 import { type LineChart, plotOf, sampleOf } from '../charts/line-chart.ts';
+import { sideBySide } from '../figures.ts';
 import { type Html, html, wholeWords } from './html.ts';
 import { cell, nameOf } from './sections.ts';
 
@@ -39,7 +40,7 @@ ${legendOf(chart.lines)}
 
 /** Empty if no run has a cost. */
 export function costSection(runs: Runs): Html {
-  const rows = runMedians(runs).filter(({ cost }) => cost !== undefined);
+  const rows = sideBySide(runMedians(runs), (run) => run).filter(({ cost }) => cost !== undefined);
   if (rows.length === 0) return html``;
   const hasSyncs = rows.some(({ cost }) => cost?.syncs !== null);
   const names = hasSyncs ? (['messages', 'bytes', 'syncs'] as const) : (['messages', 'bytes'] as const);
@@ -62,13 +63,19 @@ export function costSection(runs: Runs): Html {
 }
 
 export function breakdownSection({ title, by, heads, rows }: Breakdown): Html {
-  const line = ({ run, part, cells }: (typeof rows)[number]): Html =>
-    html`<tr><th scope="row">${nameOf(run)}</th>${cell(by, part, 'name')}${cell('outstanding', showCount(run.clients))}${cells.map((text, at) => cell(heads[at] ?? '', text))}</tr>`;
+  const ordered = sideBySide(
+    rows,
+    ({ run }) => run,
+    ({ part }) => part,
+  );
+  const hasLeaders = rows.some(({ leaders }) => leaders !== '');
+  const line = ({ run, part, leaders, cells }: (typeof rows)[number]): Html =>
+    html`<tr><th scope="row">${nameOf(run)}</th>${cell(by, part, 'name')}${hasLeaders ? cell('leader at', leaders, 'name leaders') : []}${cell('outstanding', showCount(run.clients))}${cells.map((text, at) => cell(heads[at] ?? '', text))}</tr>`;
   return html`<section>
 <h2>${title}</h2>
 <div class="scroll"><table class="figures cards">
-<thead><tr><th class="name">algorithm</th><th class="name">${by}</th><th>outstanding</th>${heads.map((head) => html`<th>${head}</th>`)}</tr></thead>
-<tbody>${rows.map(line)}</tbody>
+<thead><tr><th class="name">algorithm</th><th class="name">${by}</th>${hasLeaders ? html`<th class="name">leader at</th>` : []}<th>outstanding</th>${heads.map((head) => html`<th>${head}</th>`)}</tr></thead>
+<tbody>${ordered.map(line)}</tbody>
 </table></div>
 </section>`;
 }

@@ -20,6 +20,7 @@ import {
   showRunName,
   showUsualPause,
   showVerdict,
+  sideBySide,
   splitLatencies,
 } from '../figures.ts';
 import { type Html, html, together, wholeWords } from './html.ts';
@@ -100,6 +101,7 @@ const latencyHeads = html`<th>p50</th><th>p90</th><th>p99</th><th>p99.9</th><th>
 
 export function summaryTable(runs: readonly RunResult[]): Html {
   const hasLimit = runs.some(({ limitRatio }) => limitRatio !== null);
+  const rows = sideBySide(runMedians(runs), (run) => run);
   const limitHead = hasLimit ? html`<th rowspan="2">of the<br>limit</th>` : html``;
   const limitCell = (ratio: number | null): Html =>
     hasLimit ? cell('of the limit', showShare(ratio)) : html``;
@@ -115,8 +117,8 @@ ${(['ok', 'failed', 'unknown'] as const).map((end) => cell(end, showCount(run.op
 <tr><th rowspan="2" class="name">algorithm</th><th rowspan="2" class="verdict-cell">${showProperty(runs)}</th>${figureGroups}${limitHead}<th colspan="3" class="group">operations</th></tr>
 <tr>${latencyHeads}<th>ok</th><th>failed</th><th>unknown</th></tr>
 </thead>
-<tbody>${runMedians(runs).map(row)}</tbody>
-</table></div>${splitLatencyTable(runMedians(runs))}${showRepeats(runs).map((note) => html`<p class="options">${wholeWords(note)}</p>`)}`;
+<tbody>${rows.map(row)}</tbody>
+</table></div>${splitLatencyTable(rows)}${showRepeats(runs).map((note) => html`<p class="options">${wholeWords(note)}</p>`)}`;
 }
 
 function splitLatencyTable(rows: readonly RunResult[]): Html {
