@@ -5,5 +5,6 @@ import type { api } from './server.ts';
 const client = connect<typeof api>('/api');
 const input = document.body.appendChild(document.createElement('input'));
 const list = document.body.appendChild(document.createElement('pre'));
-input.onchange = () => client.note.at(crypto.randomUUID()).post(input.value);
+const post = () => client.note.at(crypto.randomUUID()).post(input.value);
+input.onchange = () => post().catch((error) => alert(error.details?.issues?.[0].message ?? error));
 client.latest.watch({}).subscribe(({ view }) => list.replaceChildren(view?.join('\n') ?? ''));
