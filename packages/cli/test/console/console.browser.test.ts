@@ -1,9 +1,9 @@
-/** The console's page in Chromium. `QUORATE_CHROMIUM` names the program if it is not Debian's. */
+/** The console's page in Chromium. */
 import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
-import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import type { Locator } from 'playwright-core';
+import { expect, test, vi } from 'vitest';
 import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { startDesk } from '../actors/repairs.ts';
 import { expectUnblocked, fillShop, shop } from '../actors/shop.ts';
@@ -11,37 +11,10 @@ import { orderId, startStuckOrders } from '../actors/stuck-orders.ts';
 import till from '../actors/till.mjs';
 import { Folder } from '../command.ts';
 import { startCheckouts } from '../workflows/checkouts.ts';
+import { limits, open, patient, textOf, useBrowser } from './browse.ts';
 import { RunningConsole } from './running-console.ts';
 
-const limits = { timeoutMs: 90_000 };
-const patient = { timeout: 90_000, interval: 200 };
-let browser: Browser;
-
-beforeAll(async () => {
-  browser = await chromium.launch({ executablePath: process.env['QUORATE_CHROMIUM'] ?? '/usr/bin/chromium' });
-});
-afterAll(() => browser?.close());
-
-/** `mishaps` collects requests to other hosts or with a Referer, violations of the security policy, and exceptions. */
-async function open(url: string): Promise<{ page: Page; mishaps: string[] }> {
-  const page = await browser.newPage({ viewport: { width: 1_440, height: 900 }, timezoneId: 'Asia/Tokyo' });
-  onTestFinished(() => page.close());
-  page.setDefaultTimeout(patient.timeout);
-  const mishaps: string[] = [];
-  page.on('request', (request) => {
-    if (!request.url().startsWith(url) || request.headers()['referer']) mishaps.push(request.url());
-  });
-  page.on('pageerror', ({ message }) => mishaps.push(message));
-  page.on('console', (line) => {
-    if (/Content Security Policy|Trusted/.test(line.text())) mishaps.push(line.text());
-  });
-  await page.goto(url);
-  return { page, mishaps };
-}
-
-function textOf(locator: Locator, pattern: RegExp): Promise<string> {
-  return vi.waitUntil(async () => pattern.exec((await locator.textContent()) ?? '')?.[0], patient);
-}
+useBrowser();
 
 const numberIn = async (locator: Locator): Promise<number> =>
   Number((await textOf(locator, /[\d,]+/)).replaceAll(',', ''));
@@ -77,17 +50,27 @@ test('a click kills the leader, another node leads, and the keyboard brings the 
 
   await textOf(page.locator('#messages'), /raft.*append-accepted.*vote-request/);
   await textOf(figure('leader', 1), /in term \d/);
+  const lagging = await textOf(page.locator('.member[data-tone="plain"] .name').first(), /[a-e]/);
+  await demo.perform({ name: 'cut', target: lagging });
+  const paused = [...'abcde'].filter((node) => node !== lagging).slice(0, 2);
+  for (const target of paused) await demo.perform({ name: 'pause', target });
   // A change that has timed out on a busy machine is safe to retry.
-  await vi.waitUntil(
+  const swapped = vi.waitUntil(
     async () => (await demo.perform({ name: 'swap', target: 'multi-paxos' })).startsWith('200'),
     patient,
   );
+  await textOf(figure('health'), /Unavailable/);
+  for (const target of paused) await demo.perform({ name: 'resume', target });
+  await swapped;
+  // The newest event comes first, and the swap has the time at which it was done.
+  await textOf(page.locator('#events'), /Swapped to multi-paxos.*Resumed node/s);
   await textOf(
     page.locator('#messages'),
     /raft in the default group, before the swap.*multi-paxos.*Phase 2a/,
   );
   await textOf(figure('leader', 1), /in ballot \d/);
-  await textOf(card, /Ballot/);
+  await textOf(page.locator('.member[data-tone="lead"]').first(), /Ballot/);
+  await textOf(page.getByRole('article', { name: `Node ${lagging}` }), /Term, epoch \d/);
   const elections = page.locator('#events li', { hasText: 'leads the default group' });
   await textOf(elections.first(), /in ballot \d/);
   await textOf(elections.last(), /in term \d/);
@@ -104,6 +87,10 @@ test('a click kills the leader, another node leads, and the keyboard brings the 
   page.once('dialog', (dialog) => void dialog.accept());
   await page.getByRole('button', { name: 'Cancel order-18' }).click();
   await textOf(page.locator('#tables'), /order-18cancelled/);
+
+  await page.getByRole('link', { name: 'Actors' }).click();
+  await page.locator('#index').selectOption({ label: 'byTime (changedAt)' });
+  await textOf(page.locator('#tables'), /byTime in this range: 2/);
 
   await demo.run.end('SIGINT');
   await textOf(page.locator('#link'), /Disconnected/);
@@ -190,12 +177,20 @@ test('an index is queried by its first fields, page by page', async () => {
   const { page, mishaps } = await open((await RunningConsole.start(folder, '--directory data')).url);
   const tables = page.locator('#tables');
   await page.getByRole('link', { name: 'Actors' }).click();
-  await page.locator('#index').selectOption({ label: 'byOwner' });
+  await page.locator('#index').selectOption({ label: 'byOwner (owner, rank)' });
   await textOf(tables, /byOwner in this range: 61/);
   expect(await page.locator('#prefix').isVisible()).toBe(false);
   await page.getByLabel('First fields').fill(owner);
   await page.keyboard.press('Enter');
   await textOf(page.locator('#list-error'), /<img.* is not valid: write JSON/);
+  await page.reload();
+  await textOf(page.locator('#list-error'), /is not valid/);
+  await page.getByLabel('First fields').fill('"bo", 0, 1');
+  await page.keyboard.press('Enter');
+  await textOf(page.locator('#list-error'), /values for 3 fields, but byOwner has only owner, rank/);
+  await page.getByLabel('First fields').fill('"bo", "0"');
+  await page.keyboard.press('Enter');
+  await textOf(page.locator('#list-error'), /"0" is of another type than the values of rank, such as 0/);
   await page.getByLabel('First fields').fill(JSON.stringify(owner));
   await page.getByLabel('Next field from').fill('8');
   await page.locator('#order').selectOption('descending');

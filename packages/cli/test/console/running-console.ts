@@ -27,7 +27,9 @@ export class RunningConsole {
   async list(name: string, parameters: Record<string, string> = {}): Promise<Listing> {
     const response = await fetch(`${this.url}list/${name}?${new URLSearchParams(parameters)}`);
     if (!response.ok) throw new Error(await response.text());
-    return (await response.json()) as Listing;
+    const listing = (await response.json()) as Listing;
+    if (listing.tables.length === 0) throw new Error(listing.problem);
+    return listing;
   }
 
   /** For each page, the first cell of each row of its last table. */

@@ -23,9 +23,11 @@ export async function storeSampleData(cluster: Cluster): Promise<void> {
   await jobs.enqueue(task, 'ada', { ...limits, queue: 'mail', id: 'greet-ada' });
   await jobs.enqueue(task, 'grace', { ...limits, queue: 'mail', id: 'greet-grace', delayMs: 3_600_000 });
 
-  await using carts = await DurableActors.open(cluster, 'cart', cart, limits);
+  // The carts stay open, because the process that has opened them builds their indexes.
+  const carts = await DurableActors.open(cluster, 'cart', cart, limits);
   await carts.at('ada', limits).add('tea');
   await carts.at('grace', limits).add('coffee');
+  await carts.at('grace', limits).add('tea');
 
   // The worker stays, so that a run can be cancelled.
   const checkouts = await Workflows.open(cluster, 'checkout', checkout, limits);

@@ -1,7 +1,7 @@
 /** A chart of recent samples, with a vertical line for each new leader. Its legend has the values as text. */
 import type Plot from 'uplot';
 import { element, setText, timeOfDay } from './dom.ts';
-import type { Sample } from './messages.ts';
+import { type Sample, silenceMs } from './messages.ts';
 
 /** The page loads the library as a classic script, because a bare import would need an inline import map. */
 declare const uPlot: typeof Plot;
@@ -14,9 +14,18 @@ export interface Line {
 const height = 150;
 /** The second line is dashed, so that colour is not the only difference. */
 const dashes = [[], [5, 3]];
-const windowSecondsMin = 30;
+const windowSeconds = { min: 30, max: 300 };
+/** The library's own steps jump from one minute to five, which leaves at most one label. */
+const tickSeconds = [5, 10, 15, 30, 60, 120];
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumSignificantDigits: 3 });
 
+const recent: Plot.Scale = {
+  time: false,
+  range: (_, first, last) => [
+    Math.max(Math.min(first, last - windowSeconds.min), last - windowSeconds.max),
+    last,
+  ],
+};
 const linear: Plot.Scale = { range: (_, __, max) => [0, Math.max(1, 1.15 * max)] };
 const logarithmic: Plot.Scale = {
   distr: 3,
@@ -28,6 +37,14 @@ const logarithmic: Plot.Scale = {
 
 function powersOfTen(_: Plot, __: number, min: number, max: number): number[] {
   return Array.from({ length: Math.round(Math.log10(max / min)) + 1 }, (_, at) => min * 10 ** at);
+}
+
+/** No line may cross a time in which the console has measured nothing. */
+function withGaps(samples: readonly Sample[]): Sample[] {
+  return samples.flatMap((sample, at) => {
+    const gap: Sample = { atMs: sample.atMs - 1, perSecond: null, latencyMs: [null, null], lag: null };
+    return sample.atMs - (samples[at - 1] ?? sample).atMs > silenceMs ? [gap, sample] : [sample];
+  });
 }
 
 export class Chart {
@@ -69,11 +86,17 @@ export class Chart {
       legend: { show: false },
       cursor: { y: false, drag: { x: false, y: false } },
       scales: {
-        x: { range: (_, first, last) => [Math.min(first, last - windowSecondsMin), last] },
+        x: recent,
         y: isLogarithmic ? logarithmic : linear,
       },
       axes: [
-        { ...axis, size: 24, space: 90, values: (_, ticks) => ticks.map((tick) => timeOfDay(1_000 * tick)) },
+        {
+          ...axis,
+          size: 24,
+          space: 64,
+          incrs: tickSeconds,
+          values: (_, ticks) => ticks.map((tick) => timeOfDay(1_000 * tick)),
+        },
         {
           ...axis,
           ...(isLogarithmic && { splits: powersOfTen, filter: (_: Plot, ticks: number[]) => ticks }),
@@ -103,10 +126,10 @@ export class Chart {
   }
 
   render(samples: readonly Sample[], marksMs: readonly number[]): void {
-    this.#samples = samples;
+    this.#samples = withGaps(samples);
     this.#marksMs = marksMs;
-    const times = samples.map(({ atMs }) => atMs / 1_000);
-    this.#plot.setData([times, ...this.#lines.map((line) => samples.map(line.pick))]);
+    const times = this.#samples.map(({ atMs }) => atMs / 1_000);
+    this.#plot.setData([times, ...this.#lines.map((line) => this.#samples.map(line.pick))]);
     this.#showValues(this.#plot);
   }
 

@@ -26,18 +26,6 @@ export function setText(target: Element, text: string): void {
   if (target.textContent !== shown) target.textContent = shown;
 }
 
-/** Updates one child for each item in place, so that the focus and a click in progress survive. */
-export function renderEach<Item, Child extends HTMLElement>(
-  parent: HTMLElement,
-  items: readonly Item[],
-  create: () => Child,
-  update: (child: Child, item: Item, at: number) => void,
-): void {
-  while (parent.children.length > items.length) parent.lastElementChild?.remove();
-  for (const [at, item] of items.entries())
-    update((parent.children[at] as Child | undefined) ?? parent.appendChild(create()), item, at);
-}
-
 export function whole(number: number | null | undefined): string {
   return typeof number === 'number' ? Math.round(number).toLocaleString('en-US') : '–';
 }

@@ -3,8 +3,10 @@
  * keeps loading it. The filter is in the URL and the page number in the history's state, so that Back returns to both.
  */
 import { perform } from './actions.ts';
-import { byId, element, renderEach, setText } from './dom.ts';
+import { renderEach } from './children.ts';
+import { byId, element, setText } from './dom.ts';
 import type { Listing } from './messages.ts';
+import { renderUnasked } from './stray-clicks.ts';
 import { createTable, renderTable } from './table.ts';
 
 /** For each view, the label of its filter. */
@@ -79,11 +81,13 @@ export class Lists {
   show(view: string | undefined, parameters: URLSearchParams): void {
     this.#view = view;
     this.#filter.reset();
-    for (const id of ['tables', 'definition', 'index']) byId(id).replaceChildren();
+    for (const id of ['tables', 'list-error']) byId(id).replaceChildren();
     setText(byId('filter-label'), filterLabels.get(view ?? '') ?? '');
     for (const [id, value] of parameters)
       if (filterFields.includes(id)) byId<HTMLInputElement>(id).value = value;
     this.#parameters = parameters;
+    // The form has to show the filter even if the list cannot be loaded.
+    this.#renderChoice({ names: [], shown: parameters.get('definition') ?? '' });
     this.#turnTo(history.state ?? []);
   }
 
@@ -109,7 +113,8 @@ export class Lists {
   async #load(): Promise<void> {
     this.#loading?.abort();
     clearTimeout(this.#timer);
-    if (this.#view === undefined || document.hidden) return this.#setLate(false);
+    // The list of a hidden page grows old, and is late from the moment it is shown again.
+    if (this.#view === undefined || document.hidden) return this.#setLate(this.#view !== undefined);
     this.#timer = setTimeout(() => this.#setLate(true), lateAfterMs);
     const startMs = performance.now();
     const loading = new AbortController();
@@ -119,10 +124,10 @@ export class Lists {
     try {
       const response = await fetch(`list/${this.#view}?${parameters}`, { signal: loading.signal });
       if (!response.ok) throw new Error(await response.text());
-      this.#render(await response.json(), '');
+      this.#receive(await response.json());
     } catch (error) {
       if (loading.signal.aborted) return;
-      this.#render({ tables: [], next: undefined }, `Failed: ${(error as Error).message}`);
+      this.#receive({ tables: [], next: undefined, problem: `Failed: ${(error as Error).message}` });
     }
     this.#setLate(false);
     clearTimeout(this.#timer);
@@ -143,35 +148,48 @@ export class Lists {
       names.map((name) => ({ key: name, label: name })),
       shown,
     );
-    renderOptions('index', [{ key: '', label: 'none' }, ...indexes], this.#parameters.get('index') ?? '');
+    const index = this.#parameters.get('index') ?? '';
+    renderOptions('index', [{ key: '', label: 'none' }, ...indexes], index);
+    setText(byId('fields'), indexes.find(({ key }) => key === index)?.fields?.join(', ') ?? '');
     if (shown === '' || this.#parameters.get('definition') === shown) return;
     this.#parameters.set('definition', shown);
     history.replaceState(this.#trail, '', this.#hash);
   }
 
-  #render({ tables, next, definitions }: Listing, error: string): void {
+  /** The answer to a new filter or page keeps none of the rows before it. */
+  #receive(listing: Listing): void {
+    if (byId('tables').ariaBusy === 'true') byId('tables').replaceChildren();
+    renderUnasked(() => this.#render(listing));
+  }
+
+  #render({ tables, next, definitions, problem = '' }: Listing): void {
     if (definitions !== undefined) this.#renderChoice(definitions);
     this.#next = next;
     byId('tables').ariaBusy = null;
-    renderEach(byId('tables'), tables, createTable, renderTable);
-    setText(byId('list-error'), error);
+    renderEach(byId('tables'), tables, {
+      keyOf: ({ key, columns }) => key ?? columns[0]?.name ?? '',
+      create: createTable,
+      update: renderTable,
+    });
+    setText(byId('list-error'), problem);
     setText(byId('page-number'), `Page ${this.#trail.length + 1}`);
     byId('previous').ariaDisabled = `${this.#trail.length === 0}`;
     byId('next').ariaDisabled = `${next === undefined}`;
   }
 }
 
+/** What the URL has chosen is among the options, even if it does not exist. */
 function renderOptions(id: string, choices: readonly { key: string; label: string }[], chosen: string): void {
   const select = byId<HTMLSelectElement>(id);
-  renderEach(
-    select,
-    choices,
-    () => element('option'),
-    (option, { key, label }) => {
+  const isListed = chosen === '' || choices.some(({ key }) => key === chosen);
+  renderEach(select, isListed ? choices : [...choices, { key: chosen, label: chosen }], {
+    keyOf: ({ key }) => key,
+    create: () => element('option'),
+    update(option, { key, label }) {
       option.setAttribute('value', key);
       setText(option, label);
     },
-  );
+  });
   // Setting it again would disturb a menu that is open.
   if (select.value !== chosen) select.value = chosen;
 }

@@ -1,23 +1,41 @@
-/** The entry point of the page, which runs in the browser: it follows the server's updates and switches between the views. */
-import { byId, setText } from './dom.ts';
+/** The entry point of the page, which runs in the browser: it shows whether the data is current, and switches between the views. */
+import { byId, setText, timeOfDay } from './dom.ts';
 import { filterLabels, Lists } from './lists.ts';
-import { historyMax, type Update } from './messages.ts';
 import { renderOverview } from './overview.ts';
+import { ignoreStrayClick, renderUnasked } from './stray-clicks.ts';
+import { Updates } from './updates.ts';
 
 const modeLabels = { demo: 'Demo', write: 'Changes allowed', 'read-only': 'Read-only' };
-const linkLabels = { live: 'Live', waiting: 'Waiting for data', lost: 'Disconnected' };
+const links = {
+  connecting: { label: 'Connecting', notice: '' },
+  live: { label: 'Live', notice: '' },
+  waiting: {
+    label: 'Waiting for data',
+    notice: 'This list is waiting for an answer, and may be out of date.',
+  },
+  silent: { label: 'No answer', notice: 'The console does not answer.' },
+  lost: { label: 'Disconnected', notice: 'The connection to the console is lost.' },
+};
 const { dataset } = document.body;
-const lists = new Lists(showLink);
-let latest: Update | undefined;
+const lists = new Lists(render);
+const updates = new Updates(render);
 
 function render(): void {
-  if (latest === undefined || document.hidden) return;
+  if (document.hidden) return;
+  const { latest, state } = updates;
+  const link = state === 'live' && lists.isLate ? 'waiting' : state;
+  const { label, notice } = links[link];
+  const lastMs = state === 'live' ? undefined : latest?.samples.at(-1)?.atMs;
+  dataset['link'] = link;
+  setText(byId('link'), label);
+  setText(byId('outdated'), lastMs ? `${notice} Its last update is from ${timeOfDay(lastMs)} UTC.` : notice);
+  if (latest === undefined) return;
   const { mode, title, isOnStore } = latest.overview;
   dataset['mode'] = mode;
   document.body.toggleAttribute('data-store', isOnStore);
   setText(byId('mode'), modeLabels[mode]);
   setText(byId('title'), title);
-  if (dataset['view'] === 'overview') renderOverview(latest);
+  if (dataset['view'] === 'overview') renderUnasked(() => renderOverview(latest, state === 'live'));
 }
 
 function showView(): void {
@@ -30,28 +48,7 @@ function showView(): void {
   render();
 }
 
-function showLink(): void {
-  const state = updates.readyState !== EventSource.OPEN ? 'lost' : lists.isLate ? 'waiting' : 'live';
-  dataset['link'] = state;
-  setText(byId('link'), linkLabels[state]);
-}
-
-const updates = new EventSource('updates');
-updates.onopen = () => {
-  // Each connection begins with the whole history.
-  latest = undefined;
-  showLink();
-};
-updates.onerror = showLink;
-updates.onmessage = ({ data }) => {
-  const { overview, samples, events }: Update = JSON.parse(data);
-  latest = {
-    overview,
-    samples: [...(latest?.samples ?? []), ...samples].slice(-historyMax.samples),
-    events: [...(latest?.events ?? []), ...events].slice(-historyMax.events),
-  };
-  render();
-};
 addEventListener('hashchange', showView);
+addEventListener('click', ignoreStrayClick, { capture: true });
 document.addEventListener('visibilitychange', render);
 showView();

@@ -30,9 +30,12 @@ export interface Span {
 }
 
 export interface Table {
+  /** Identifies the table on its page. Default: the name of its first column. */
+  readonly key?: string;
   readonly title: string;
   readonly columns: readonly { readonly name: string; readonly kind?: 'code' | 'number' | 'span' }[];
   readonly rows: readonly {
+    /** The first one identifies the row. */
     readonly cells: readonly string[];
     /** By the index of their cell. */
     readonly links?: Readonly<Record<number, Link>>;
@@ -42,18 +45,35 @@ export interface Table {
   }[];
 }
 
+export interface IndexChoice {
+  readonly key: string;
+  readonly label: string;
+  readonly fields: readonly string[] | undefined;
+}
+
 /** The answer to a GET of `list/NAME`. */
 export interface Listing {
   readonly tables: readonly Table[];
   /** The parameter `after` of the next page. */
   readonly next: string | undefined;
+  /** Why there are no tables, or why the filter finds nothing. */
+  readonly problem?: string;
   /** For actors and workflows: the choices for the parameter `definition`. */
   readonly definitions?: {
     readonly names: readonly string[];
     readonly shown: string;
     /** The choices for the parameter `index`. */
-    readonly indexes?: readonly { readonly key: string; readonly label: string }[];
+    readonly indexes?: readonly IndexChoice[];
   };
+}
+
+export interface MemberLog {
+  /** A node that has missed a swap is still in an earlier epoch, to which its term belongs. */
+  readonly epoch: number;
+  readonly algorithm: string;
+  readonly term: number;
+  readonly applied: number;
+  readonly lag: number;
 }
 
 /** A node, with its replica of group 0. */
@@ -65,7 +85,7 @@ export interface Member {
   /** Such as the faults that the demo has injected. */
   readonly notes: readonly string[];
   /** As last reported. Undefined while that is not known. */
-  readonly log: { readonly term: number; readonly applied: number; readonly lag: number } | undefined;
+  readonly log: MemberLog | undefined;
   readonly leads: number | undefined;
   readonly syncMs: number | undefined;
   readonly buttons: readonly Button[];
@@ -137,6 +157,9 @@ export interface Update {
   readonly samples: readonly Sample[];
   readonly events: readonly LoggedEvent[];
 }
+
+/** Without a quorum, updates are up to two seconds apart. One that is older than this no longer passes for current. */
+export const silenceMs = 3_500;
 
 /** How much history the server and the page keep. */
 export const historyMax = { samples: 240, events: 200 };

@@ -1,7 +1,8 @@
 /** The overview: the state of the cluster now, and its recent history. */
 import { renderButtons } from './actions.ts';
 import { Chart } from './chart.ts';
-import { byId, duration, element, renderEach, setText, timeOfDay, whole } from './dom.ts';
+import { renderEach } from './children.ts';
+import { byId, duration, element, setText, timeOfDay, whole } from './dom.ts';
 import { renderMembers } from './members.ts';
 import type { LoggedEvent, Overview, Sample, Update } from './messages.ts';
 import { createTable, renderTable } from './table.ts';
@@ -17,32 +18,29 @@ const levelLabels = { info: '', warn: 'Warning: ', error: 'Error: ' };
 let charts: readonly Chart[] | undefined;
 const groups = byId('first-groups').appendChild(createTable());
 
-export function renderOverview({ overview, samples, events }: Update): void {
-  renderFigures(overview);
+export function renderOverview({ overview, samples, events }: Update, isLive: boolean): void {
+  renderFigures(overview, isLive);
   renderMembers(overview);
   renderMessages(overview);
   renderTable(groups, overview.groups);
   renderButtons(byId('faults'), overview.demo?.faults ?? []);
   renderButtons(byId('algorithms'), overview.demo?.algorithms ?? []);
-  renderEach(byId('problems'), overview.health.problems, () => element('li'), setText);
-  renderEach(byId('warnings'), overview.health.warnings, () => element('li'), setText);
+  for (const id of ['problems', 'warnings'] as const)
+    renderEach(byId(id), overview.health[id], {
+      keyOf: String,
+      create: () => element('li'),
+      update: setText,
+    });
   renderEvents(events);
   charts ??= createCharts(overview);
   const electionsMs = events.filter(({ name }) => name === 'leader').map(({ atMs }) => atMs);
   for (const chart of charts) chart.render(samples, electionsMs);
 }
 
-function renderFigures({
-  isOnStore,
-  health,
-  leader,
-  algorithm,
-  epoch,
-  members,
-  groupCount,
-  groups,
-  demo,
-}: Overview): void {
+function renderFigures(
+  { isOnStore, health, leader, algorithm, epoch, members, groupCount, groups, demo }: Overview,
+  isLive: boolean,
+): void {
   const figure = (id: string, value: string, detail: string, tone = ''): void => {
     const [, shown, below] = byId(id).children;
     setText(shown as Element, value);
@@ -51,14 +49,17 @@ function renderFigures({
   };
   const [label, tone] = healthLabels[health.status] ?? ['Checking', ''];
   const answering = members.filter(({ leads }) => leads !== undefined).length;
-  const term = members.find(({ name }) => name === leader)?.log?.term;
+  const log = members.find(({ name }) => name === leader)?.log;
   const reach = isOnStore ? 'as the console finds it' : `${answering} of ${members.length} nodes answer`;
-  figure('health', label, reach, tone);
+  if (isLive) figure('health', label, reach, tone);
+  else figure('health', 'Unknown', 'the console does not answer', 'warn');
   figure('store', algorithm, 'holds the data of all instances');
   figure(
     'leader',
     leader ?? 'None',
-    leader === undefined ? 'of the default group' : `in ${reignName(algorithm).toLowerCase()} ${whole(term)}`,
+    log === undefined
+      ? 'of the default group'
+      : `in ${reignName(log.algorithm).toLowerCase()} ${whole(log.term)}`,
   );
   figure('algorithm', algorithm, `in epoch ${whole(epoch)}`);
   const isCut = !isOnStore && groupCount > groups.rows.length;
@@ -76,29 +77,35 @@ function renderFigures({
 
 function renderMessages({ messages, algorithm: running }: Overview): void {
   const shown = messages.filter(({ kinds }) => kinds.length > 0);
-  renderEach(byId('messages'), shown, createTable, (panel, { algorithm, kinds }) =>
-    renderTable(panel, {
-      title: `Messages of ${algorithm} in the default group${algorithm === running ? '' : ', before the swap'}`,
-      columns: [
-        { name: 'Kind', kind: 'code' },
-        { name: 'Per second', kind: 'number' },
-        { name: 'Total', kind: 'number' },
-        { name: 'Purpose' },
-      ],
-      rows: kinds.map(({ kind, perSecond, total }) => ({
-        cells: [kind, whole(perSecond), whole(total), purposeOf(algorithm, kind)],
-      })),
-    }),
-  );
+  renderEach(byId('messages'), shown, {
+    keyOf: ({ algorithm }) => algorithm,
+    create: createTable,
+    update: (panel, { algorithm, kinds }) =>
+      renderTable(panel, {
+        title: `Messages of ${algorithm} in the default group${algorithm === running ? '' : ', before the swap'}`,
+        columns: [
+          { name: 'Kind', kind: 'code' },
+          { name: 'Per second', kind: 'number' },
+          { name: 'Total', kind: 'number' },
+          { name: 'Purpose' },
+        ],
+        rows: kinds.map(({ kind, perSecond, total }) => ({
+          cells: [kind, whole(perSecond), whole(total), purposeOf(algorithm, kind)],
+        })),
+      }),
+  });
 }
 
 function renderEvents(events: readonly LoggedEvent[]): void {
   const newestFirst = events.toSorted((one, other) => one.atMs - other.atMs).reverse();
-  const create = () => element('li', '', element('time'), element('span'));
-  renderEach(byId('events'), newestFirst, create, (item, { atMs, level, name, message }) => {
-    item.className = `${level} ${name === 'action' ? 'action' : ''}`;
-    setText(item.firstElementChild as Element, `${timeOfDay(atMs)}.${`${atMs % 1_000}`.padStart(3, '0')}`);
-    setText(item.lastElementChild as Element, levelLabels[level] + message);
+  renderEach(byId('events'), newestFirst, {
+    keyOf: ({ atMs, message }) => `${atMs} ${message}`,
+    create: () => element('li', '', element('time'), element('span')),
+    update(item, { atMs, level, name, message }) {
+      item.className = `${level} ${name === 'action' ? 'action' : ''}`;
+      setText(item.firstElementChild as Element, `${timeOfDay(atMs)}.${`${atMs % 1_000}`.padStart(3, '0')}`);
+      setText(item.lastElementChild as Element, levelLabels[level] + message);
+    },
   });
 }
 

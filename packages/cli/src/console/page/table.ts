@@ -1,6 +1,7 @@
 /** Shows a table that the server has filled. */
 import { renderButtons } from './actions.ts';
-import { element, renderEach, setText } from './dom.ts';
+import { byPosition, renderEach } from './children.ts';
+import { element, setText } from './dom.ts';
 import type { Link, Span, Table } from './messages.ts';
 
 export function createTable(): HTMLElement {
@@ -16,37 +17,49 @@ export function renderTable(panel: HTMLElement, { title, columns, rows }: Table)
   const part = (selector: string) => panel.querySelector(selector) as HTMLElement;
   setText(part('h2'), title);
   part('.scroller').ariaLabel = title;
-  part('.scroller').hidden = rows.length === 0;
-  part('.empty').hidden = rows.length > 0;
   const hasButtons = rows.some(({ buttons = [] }) => buttons.length > 0);
   const all = hasButtons ? [...columns, { name: 'Actions', kind: 'buttons' }] : columns;
-  renderEach(
-    part('thead tr'),
-    all,
-    () => element('th'),
-    (cell, { name, kind = '' }) => {
-      cell.className = kind;
-      setText(cell, name);
-    },
-  );
-  renderEach(
-    part('tbody'),
-    rows,
-    () => element('tr'),
-    (row, { cells, links, span, buttons = [] }) =>
-      renderEach(
-        row,
-        all,
-        () => element('td'),
-        (cell, { kind = '' }, at) => {
-          if (cell.className !== kind) cell.replaceChildren();
+  renderEach(part('tbody'), rows, {
+    keyOf: ({ cells }) => cells[0] ?? '',
+    create: () => element('tr'),
+    stays: staysAsGone,
+    update(row, { cells, links, span, buttons = [] }) {
+      row.className = '';
+      renderEach(row, all, {
+        keyOf: ({ kind }, at) => `${at} ${kind}`,
+        create: () => element('td'),
+        update(cell, { name, kind = '' }, at) {
           cell.className = kind;
+          cell.dataset['label'] = name;
           if (kind === 'buttons') renderButtons(cell, buttons, cells[0]);
           else if (kind === 'span' && span !== undefined) renderSpan(cell, span);
           else renderCell(cell, cells[at] ?? '', links?.[at]);
         },
-      ),
-  );
+      });
+    },
+  });
+  renderEach(part('thead tr'), all, {
+    keyOf: byPosition,
+    create: () => element('th'),
+    update(cell, { name, kind = '' }) {
+      cell.className = kind;
+      setText(cell, name);
+    },
+  });
+  const isEmpty = part('tbody').childElementCount === 0;
+  part('.scroller').hidden = isEmpty;
+  part('.empty').hidden = !isEmpty;
+}
+
+/**
+ * A row that leaves the list under the pointer or the keyboard's focus is only struck out, so that no other takes its place.
+ * It stays until the pointer has left the table, because the user may be on the way to the next row.
+ */
+function staysAsGone(row: HTMLElement): boolean {
+  if (!row.matches(':is(:hover, tbody:hover > .gone, :has(:focus-visible)):has(a, button)')) return false;
+  row.className = 'gone';
+  for (const button of row.querySelectorAll('button')) button.ariaDisabled = 'true';
+  return true;
 }
 
 /** The other cells say the same in words. */

@@ -1,7 +1,6 @@
 /** The page for durable actors: all definitions with the messages and actors of one, or one actor with its jobs. */
 import type { Cluster } from '@quorate/cluster';
 import { environmentOf } from '@quorate/cluster/groups/environment';
-import { CodedError } from '@quorate/core';
 import type { PendingMessage } from '@quorate/services';
 import {
   type ActorInspector,
@@ -23,7 +22,7 @@ import { typedJson } from '../../data/typed-json.ts';
 import { counted } from '../../layout.ts';
 import { shortened, timeText, whole } from '../../short-text.ts';
 import type { Listing, Table } from '../page/messages.ts';
-import { code, limit, number } from './columns.ts';
+import { code, failedListing, limit, number } from './columns.ts';
 import { choicesOf, indexListing } from './index-tables.ts';
 import { awaitedJobsTable, type PageSource } from './jobs-page.ts';
 
@@ -51,14 +50,18 @@ export async function actorsPage(source: PageSource, parameters: URLSearchParams
   if (name === undefined)
     return { tables: [definitions], next: undefined, definitions: { names, shown: '' } };
 
-  const inspector = await inspect(name);
+  const inspector = await inspect(name).catch(failedListing({ names, shown: name }));
+  if ('tables' in inspector) return inspector;
   const indexes = await IndexInspector.all(inspector.group, { timeoutMs: 10_000 });
   const choice = { names, shown: name, indexes: choicesOf(indexes) };
   const wanted = parameters.get('index');
   if (wanted) {
     const index = indexes.find(({ key }) => key === wanted);
-    if (index === undefined) throw new CodedError('ERR_NOT_FOUND', `${name} has no such index`, { name });
-    return { ...(await indexListing(name, index, parameters)), definitions: choice };
+    if (index === undefined) return failedListing(choice)(`${name} has no such index`);
+    return {
+      ...(await indexListing(name, index, parameters).catch(failedListing(choice))),
+      definitions: choice,
+    };
   }
 
   const detailsOf = async (id: string): Promise<Table[]> => [
@@ -140,6 +143,7 @@ async function entryTables(inspector: ActorInspector, id: string): Promise<Table
   const tables = collections.map(async ({ name }) => {
     const { items, hasMore } = await inspector.entries(id, name, limit, true);
     return {
+      key: `entries in ${name}`,
       title: shortened(
         `${hasMore ? `The last ${limit} entries` : 'Entries'} in ${name} of ${id}, highest key first`,
       ),

@@ -1,12 +1,24 @@
 /** Keeps the recent samples and events, and sends them to the open pages. All pages share one series of samples. */
 import type { ClusterLogger } from '@quorate/cluster';
 import { shortened } from '../../short-text.ts';
-import { historyMax, type LoggedEvent, type Overview, type Sample, type Update } from '../page/messages.ts';
+import {
+  historyMax,
+  type LoggedEvent,
+  type Overview,
+  type Sample,
+  silenceMs,
+  type Update,
+} from '../page/messages.ts';
 import { reignName } from '../page/vocabulary.ts';
 
 /** The text of an election is completed when an overview tells the algorithm of its epoch. */
 interface UnsentEvent extends LoggedEvent {
   readonly elected?: { readonly term: number; readonly epoch: number };
+}
+
+/** A page takes whatever arrives for the present, so it must not get what was measured before the process was suspended. */
+function isCurrent(sample: Sample | undefined): boolean {
+  return sample !== undefined && Date.now() - sample.atMs < silenceMs;
 }
 
 export class Feed {
@@ -17,7 +29,8 @@ export class Feed {
     warn: (fields, message) => this.#logged('warn', fields, message),
     error: (fields, message) => this.#logged('error', fields, message),
   };
-  readonly #listeners = new Set<(update: Update) => void>();
+  /** For each listener, whether it has received the history. */
+  readonly #listeners = new Map<(update: Update) => void, boolean>();
   #history: Update | undefined;
   #unsent: UnsentEvent[] = [];
   #knowsLeader = false;
@@ -32,6 +45,7 @@ export class Feed {
   }
 
   publish(overview: Overview, sample: Sample): void {
+    if (!isCurrent(sample)) return;
     const isDue = ({ elected }: UnsentEvent): boolean => (elected?.epoch ?? 0) <= overview.epoch;
     // The leader on a store is only the console's own instance.
     if (overview.isOnStore) this.#unsent = this.#unsent.filter(({ elected }) => elected === undefined);
@@ -50,12 +64,17 @@ export class Feed {
       samples: [...(this.#history?.samples ?? []), sample].slice(-historyMax.samples),
       events: [...(this.#history?.events ?? []), ...events].slice(-historyMax.events),
     };
-    for (const listener of this.#listeners) listener({ overview, samples: [sample], events });
+    for (const [listener, hasHistory] of this.#listeners) {
+      this.#listeners.set(listener, true);
+      listener(hasHistory ? { overview, samples: [sample], events } : this.#history);
+    }
   }
 
   subscribe(listener: (update: Update) => void): () => void {
-    if (this.#history !== undefined) listener(this.#history);
-    this.#listeners.add(listener);
+    const history = this.#history;
+    const isSent = history !== undefined && isCurrent(history.samples.at(-1));
+    if (isSent) listener(history);
+    this.#listeners.set(listener, isSent);
     return () => this.#listeners.delete(listener);
   }
 

@@ -93,11 +93,14 @@ export async function awaitedJobsTable(
   return { title, columns, rows: await Promise.all(rows) };
 }
 
-async function jobTable({ cluster, listings }: PageSource, id: string): Promise<Table> {
+async function jobTable({ cluster, listings, canWrite }: PageSource, id: string): Promise<Table> {
   const job = await listings.job(id, { input: true });
   if (job === undefined) throw new CodedError('ERR_NOT_FOUND', `there is no job ${typedJson(id)}`, { id });
   const rows = jobFields(job).map(
-    ([name, text]): Row => ({ cells: [name, shortened(text, fieldLengthMax)] }),
+    ([name, text], at): Row => ({
+      cells: [name, shortened(text, fieldLengthMax)],
+      buttons: canWrite && at === 0 ? jobButtons(job) : [],
+    }),
   );
   const actor = await ownerOfJob(cluster, id, { timeoutMs: 10_000 }).catch(messageOf);
   if (typeof actor === 'string') rows.push({ cells: ['Actor', shortened(`unknown: ${actor}`)] });

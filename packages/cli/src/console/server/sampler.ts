@@ -1,7 +1,7 @@
 /** Measures a cluster for the overview: one message to each node for each sample, however many groups and pages there are. */
 import type { Cluster } from '@quorate/cluster';
 import { observerOf } from '@quorate/cluster/monitoring/observer';
-import type { Member, Overview, Sample } from '../page/messages.ts';
+import type { Member, MemberLog, Overview, Sample } from '../page/messages.ts';
 import { type Answers, type GroupList, groupTable, type SurveyedGroup, surveyed } from './groups.ts';
 import { MessageCounts } from './message-counts.ts';
 
@@ -26,7 +26,7 @@ export class Sampler {
   readonly #groups: GroupList;
   #counters = new Map<string, Counters>();
   /** By node, the latest report of its replica of group 0. It remains while the node is away, so that its lag grows. */
-  readonly #positions = new Map<string, { readonly reign: number; readonly appliedIndex: number }>();
+  readonly #positions = new Map<string, Omit<MemberLog, 'lag'>>();
   /** By group, the most commands that any replica has reported. */
   readonly #applied = new Map<number, number>();
   readonly #messages = new MessageCounts();
@@ -75,11 +75,16 @@ export class Sampler {
   }
 
   #members(first: SurveyedGroup, answers: Answers): Measured['members'] {
-    const nodes = Object.entries(this.#cluster.status().nodes);
-    for (const [name, position] of first.replicas) this.#positions.set(name, position);
-    return nodes.map(([name, { role: reported, address }]) => {
+    const status = this.#cluster.status();
+    return Object.entries(status.nodes).map(([name, { role: reported, address }]) => {
       const answer = answers.get(name);
       const metrics = typeof answer === 'string' ? undefined : answer;
+      const replica = first.replicas.get(name);
+      if (replica !== undefined) {
+        const { epoch, reign: term, appliedIndex: applied } = replica;
+        const { algorithm } = metrics?.survey?.sent ?? status;
+        this.#positions.set(name, { epoch, algorithm, term, applied });
+      }
       const position = this.#positions.get(name);
       const isSilent = metrics === undefined && !absentRoles.includes(reported);
       const before = this.#counters.get(name);
@@ -87,12 +92,8 @@ export class Sampler {
       return {
         name,
         address,
-        role: isSilent ? 'silent' : (first.replicas.get(name)?.role ?? reported),
-        log: position && {
-          term: position.reign,
-          applied: position.appliedIndex,
-          lag: Math.max(0, first.commitIndex - position.appliedIndex),
-        },
+        role: isSilent ? 'silent' : (replica?.role ?? reported),
+        log: position && { ...position, lag: Math.max(0, first.commitIndex - position.applied) },
         leads: metrics?.leaders,
         syncMs: metrics && before && syncs > 0 ? (metrics.syncs.totalMs - before.syncsMs) / syncs : undefined,
       };

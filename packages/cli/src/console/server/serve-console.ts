@@ -27,6 +27,8 @@ export interface Subject extends Pick<Overview, 'title' | 'mode' | 'latencyNames
   readonly sampleEveryMs: number;
   /** In addition to those of `--write`. */
   readonly actions: Actions;
+  /** Actions that take effect as they begin, and so come before the events that they cause. */
+  readonly faults?: Actions;
   /** Called once for each sample. */
   latencyMs(measured: Measured): Promise<Sample['latencyMs']> | Sample['latencyMs'];
   controlsOf(member: Measured['members'][number]): Pick<Member, 'notes' | 'buttons'>;
@@ -35,6 +37,8 @@ export interface Subject extends Pick<Overview, 'title' | 'mode' | 'latencyNames
 }
 
 const checkEveryMs = 2_000;
+/** A check that is older, as after a suspension of the process, says nothing about the present. */
+const checkValidMs = 3 * checkEveryMs;
 const problemsMax = 10;
 
 /** @throws CodedError ERR_LISTEN_FAILED; ERR_STOPPED if the cluster stops first */
@@ -42,7 +46,7 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
   const { cluster, feed, sampleEveryMs, title, mode, latencyNames } = subject;
   const groups = new GroupList(observerOf(cluster));
   const sampler = new Sampler(cluster, groups);
-  let health = unknownHealth;
+  let checked = { health: unknownHealth, atMs: 0 };
 
   /** These wait for a quorum, so they run apart from the samples. Their work also grows with the number of groups. */
   async function check(): Promise<void> {
@@ -52,13 +56,14 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
       groups.refresh(timeoutMs),
     ]);
     const first = (lines: readonly string[]) => lines.slice(0, problemsMax).map((line) => shortened(line));
-    health = { status, problems: first(problems), warnings: first(warnings) };
+    checked = { health: { status, problems: first(problems), warnings: first(warnings) }, atMs: Date.now() };
   }
 
   async function sample(): Promise<void> {
     const measured = await sampler.measure(0.8 * sampleEveryMs);
     const { sample, members, algorithm, ...rest } = measured;
     const latencyMs = await subject.latencyMs(measured);
+    const health = Date.now() - checked.atMs < checkValidMs ? checked.health : unknownHealth;
     const overview = {
       ...rest,
       title,
@@ -67,7 +72,11 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
       health: currentHealth(health, members, measured.leader),
       latencyNames,
       algorithm: subject.algorithmName(algorithm),
-      members: members.map((member) => ({ ...member, ...subject.controlsOf(member) })),
+      members: members.map((member) => ({
+        ...member,
+        log: member.log && { ...member.log, algorithm: subject.algorithmName(member.log.algorithm) },
+        ...subject.controlsOf(member),
+      })),
       messages: measured.messages.map((one) => ({ ...one, algorithm: subject.algorithmName(one.algorithm) })),
       demo: subject.demo(measured),
     };
@@ -84,7 +93,7 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
     {
       subscribe: (listener) => feed.subscribe(listener),
       listers: listersOf(cluster, groups, canWrite),
-      perform: canWrite ? performer({ ...changesOf(cluster), ...subject.actions }, feed) : undefined,
+      perform: canWrite ? performer(subject) : undefined,
     },
     port,
   );
@@ -95,17 +104,23 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
 }
 
 /** Every page shows the outcome of an action among the events. */
-function performer(actions: Actions, feed: Feed): (action: Action) => Promise<string> {
+function performer({
+  cluster,
+  feed,
+  actions: own,
+  faults = {},
+}: Subject): (action: Action) => Promise<string> {
+  const actions = { ...changesOf(cluster), ...own, ...faults };
   return async ({ name, target = '', value = '' }) => {
     const perform = Object.hasOwn(actions, name) ? actions[name] : undefined;
     if (perform === undefined) throw optionInvalid('name', name, Object.keys(actions).join(', '));
-    const atMs = Date.now();
+    const startMs = Date.now();
     try {
       const outcome = await perform(target, value);
-      feed.note('info', 'action', outcome, atMs);
+      feed.note('info', 'action', outcome, Object.hasOwn(faults, name) ? startMs : Date.now());
       return outcome;
     } catch (error) {
-      feed.note('warn', 'action', `${name} ${target} failed: ${errorLine(error)}`, atMs);
+      feed.note('warn', 'action', `${name} ${target} failed: ${errorLine(error)}`);
       throw error;
     }
   };

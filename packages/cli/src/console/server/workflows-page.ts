@@ -11,7 +11,7 @@ import {
 import { runFields, runNote, statuses, statusText } from '../../data/run-text.ts';
 import { timeText, whole } from '../../short-text.ts';
 import type { Button, Link, Listing, Table } from '../page/messages.ts';
-import { code, limit, number, offsetOf } from './columns.ts';
+import { code, failedListing, limit, number, offsetOf } from './columns.ts';
 import { readHistoryPage } from './history-page.ts';
 import type { PageSource } from './jobs-page.ts';
 import { timelineOf } from './timeline.ts';
@@ -39,15 +39,19 @@ export async function workflowsPage(
   const name = parameters.get('definition') || ranked[0]?.workflow;
   if (name === undefined) return { tables: [workflows], next: undefined };
 
-  const inspector = await inspectRuns(await actors.inspect(name));
   const definitions = {
     names: [...new Set([name, ...ranked.map(({ workflow }) => workflow)])].sort(),
     shown: name,
   };
   const id = parameters.get('id');
-  if (id) return { ...(await oneRun(inspector, id, offsetOf(parameters), canWrite)), definitions };
-  const { tables, next } = await someRuns(inspector, parameters, canWrite);
-  return { tables: [workflows, ...tables], next, definitions };
+  try {
+    const inspector = await inspectRuns(await actors.inspect(name));
+    if (id) return { ...(await oneRun(inspector, id, offsetOf(parameters), canWrite)), definitions };
+    const { tables, next } = await someRuns(inspector, parameters, canWrite);
+    return { tables: [workflows, ...tables], next, definitions };
+  } catch (error) {
+    return failedListing(definitions)(error);
+  }
 }
 
 async function someRuns(
