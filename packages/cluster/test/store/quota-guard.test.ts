@@ -1,5 +1,6 @@
 /** What an instance concludes from the measurements of etcd. */
-import { expect, test } from 'vitest';
+import { CodedError } from '@quorate/core';
+import { expect, test, vi } from 'vitest';
 import { keysOf } from '../../../storage/src/stores/keys.ts';
 import { QuotaGuard } from '../../src/store/node/quota-guard.ts';
 
@@ -109,4 +110,20 @@ test('an unknown quota limits histories from its first alarm until it has been r
   etcd.usedBytes = 90;
   await guard.measure();
   expect(guard.historyBudget).toBeUndefined();
+});
+
+test('an etcd that hides its size causes one warning until it tells it, and an outage causes none', async () => {
+  const [space, warn] = [vi.fn(), vi.fn()];
+  const guard = new QuotaGuard({ store: { space }, keys: keysOf('/shop'), clock: { nowMs: () => 0 }, warn });
+  space.mockRejectedValue(new CodedError('ERR_NO_QUORUM', 'it is down'));
+  await guard.measure();
+  expect(guard.warnings).toEqual([]);
+  space.mockRejectedValue(new CodedError('ERR_NOT_ALLOWED', 'denied', { hidesSize: true }));
+  await guard.measure();
+  await guard.measure();
+  expect(guard.warnings).toEqual([expect.stringContaining('cannot watch the quota')]);
+  expect(warn).toHaveBeenCalledOnce();
+  space.mockResolvedValue({ sizeBytes: 1, usedBytes: 1, quotaBytes: 100, isQuotaKnown: true, revision: 1 });
+  await guard.measure();
+  expect(guard.warnings).toEqual([]);
 });

@@ -2,7 +2,7 @@
 
 import type { MemoryRoom } from '@quorate/consensus/replica/memory/memory-gate';
 import type { HistoryBudget } from '@quorate/consensus/state/built-in';
-import type { Clock } from '@quorate/core';
+import { type Clock, CodedError } from '@quorate/core';
 import type { Keys } from '@quorate/storage/stores/keys';
 import type { Space, Store } from '@quorate/storage/stores/store';
 import { CompactionCost } from './compaction-cost.ts';
@@ -58,6 +58,8 @@ export class QuotaGuard {
   /** The peak at the last alarm, or 0. */
   #alarmBytes = 0;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
+  /** Whether etcd answers, but does not tell its size. */
+  #isSizeHidden = false;
   #told: readonly string[] = [];
 
   constructor(parts: QuotaGuardParts) {
@@ -81,6 +83,10 @@ export class QuotaGuard {
 
   /** Why etcd may run out of space, each as the rest of a sentence that begins with the node's name. */
   get warnings(): readonly string[] {
+    if (this.#isSizeHidden)
+      return [
+        'cannot watch the quota of etcd, which denies this role its status: update etcd to 3.6.12 or later, or let the instance read its /metrics',
+      ];
     if (this.#space === undefined) return [];
     const { sizeBytes, usedBytes, quotaBytes } = this.#space;
     const quota = `its quota of ${Math.round(quotaBytes / 2 ** 20)} MiB`;
@@ -184,8 +190,13 @@ export class QuotaGuard {
     const { store, keys, clock } = this.#parts;
     this.#measureAtMs = clock.nowMs() + measureEveryMs;
     this.#unmeasuredBytes = 0;
-    const space = await store.space?.(keys.id, this.#history.revision).catch(() => undefined);
+    const space = await store.space?.(keys.id, this.#history.revision).catch((error: unknown) => {
+      this.#isSizeHidden ||= error instanceof CodedError && error.details['hidesSize'] === true;
+      this.#tell();
+      return undefined;
+    });
     if (space === undefined) return;
+    this.#isSizeHidden = false;
     this.#space = space;
     this.compaction.measured(space);
     this.#peakBytes = Math.max(this.#peakBytes, space.sizeBytes);

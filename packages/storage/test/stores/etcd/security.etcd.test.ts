@@ -6,9 +6,12 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { CodedError } from '@quorate/core';
+import { EtcdClient } from '@quorate/storage/stores/etcd/etcd-client';
 import { openEtcdStore } from '@quorate/storage/stores/etcd/etcd-store';
+import { PublishedMetrics } from '@quorate/storage/stores/etcd/published-metrics';
 import type { Store } from '@quorate/storage/stores/store';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { eventually } from '../../../../core/test/eventually.ts';
 import type { EtcdOptions } from '../../../src/stores/etcd-options.ts';
 import { authorityIn } from './certificates.ts';
@@ -170,4 +173,20 @@ test('a certificate that etcd rejects is named, and a renewed one is used withou
 test('the quota is known without the option, also over TLS', async () => {
   const store = await open({ tls: shop });
   expect(await store.space?.('/shop/key', 1)).toMatchObject({ isQuotaKnown: true, quotaBytes: 2 ** 31 });
+});
+
+test('the sizes come from the metrics if the status is denied, as etcd 3.6.0 to 3.6.11 do', async () => {
+  const store = await open({ tls: shop });
+  const { revision } = await write(store);
+  const { call } = EtcdClient.prototype;
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(EtcdClient.prototype, 'call').mockImplementation(function (this: EtcdClient, ...given) {
+    if (given[0] !== 'Maintenance/Status') return call.apply(this, given);
+    return Promise.reject(new CodedError('ERR_NOT_ALLOWED', 'permission denied'));
+  });
+  const space = await store.space?.('/shop/key', 1);
+  expect(space).toMatchObject({ quotaBytes: 2 ** 31, revision });
+  expect(space?.usedBytes).toSatisfy((bytes: number) => bytes > 4_096 && bytes <= (space?.sizeBytes ?? 0));
+  vi.spyOn(PublishedMetrics.prototype, 'sizesAt').mockResolvedValue(undefined);
+  await expect(store.space?.('/shop/key', 1)).rejects.toMatchObject({ details: { hidesSize: true } });
 });
