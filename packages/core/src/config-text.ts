@@ -25,11 +25,33 @@ export function parseJson(text: string): unknown {
   } catch {
     // The message of V8 quotes the text.
     throw new Error(
-      'invalid JSON; allowed: JSON, with double quotes and without comments or trailing commas',
+      `invalid JSON at ${placeInText(text, mistakeIn(text))}; allowed: JSON, with double quotes and without comments or trailing commas`,
     );
   }
   requireUniqueKeys(text);
   return value;
+}
+
+/** The offset of the first character that no JSON could have there, or else the length. V8 does not always name it. */
+function mistakeIn(text: string): number {
+  let [low, high] = [0, text.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (beginsJson(text.slice(0, middle + 1))) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+function beginsJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch (error) {
+    const { message } = error as SyntaxError;
+    const position = /at position (\d+)( \(line \d+ column \d+\))?$/.exec(message)?.[1];
+    return message.startsWith('Unexpected end') || Number(position) >= text.length;
+  }
 }
 
 /** `JSON.parse` keeps the last of two equal keys, so a copied line in `nodes` would silently drop a member. */

@@ -26,10 +26,14 @@ export function textOf(path: string): AsyncGenerator<string> {
  * A line keeps the CR of a CRLF. `node:readline` has no limit, and on Node 24 also splits at U+2028 within a JSON string.
  * @throws CodedError ERR_OPTION_INVALID for a line that is longer than `lengthMax`
  */
-export async function* linesOf(path: string, lengthMax: number): AsyncGenerator<string> {
+export async function* linesOf(
+  path: string,
+  lengthMax: number,
+  texts = textOf(path),
+): AsyncGenerator<string> {
   let begun = '';
   let count = 0;
-  for await (const text of textOf(path)) {
+  for await (const text of texts) {
     const [first = '', ...others] = text.split('\n');
     begun += first;
     if (begun.length > lengthMax)
