@@ -55,6 +55,31 @@ test('plain functions take and return moved buffers, and can be generators', asy
   expect(text).toBe('abc');
 });
 
+test('a module sees no globals of CommonJS, and does not take itself or the app for the main one', async () => {
+  const source = `export const look = () =>
+    [typeof require, typeof module, typeof exports, typeof __dirname, typeof __filename, process.argv[1]];`;
+  const pool = await start<{ look(): string[] }>({}, written('look.mjs', source));
+  expect(await calls(pool).look()).toEqual([
+    ...Array(5).fill('undefined'),
+    expect.stringMatching(/worker-entry\.js$/),
+  ]);
+});
+
+test('an instance has the methods of its classes, unless it or the module has its own, and no getter runs', async () => {
+  const source = `class Base { base() { return 'base'; } own() {} named() {} }
+    class Parser extends Base {
+      #name = 'parser';
+      own = () => 'own';
+      get broken() { throw new Error('a getter ran'); }
+      name() { return this.#name; }
+    }
+    export const named = () => 'named';
+    export default new Parser();`;
+  type Methods = Record<'base' | 'name' | 'own' | 'named', () => string>;
+  const { base, name, own, named } = calls(await start<Methods>({}, written('parser.mjs', source)));
+  expect(await Promise.all([base(), name(), own(), named()])).toEqual(['base', 'parser', 'own', 'named']);
+});
+
 test('a TypeScript module gives its types, and only its functions can be called', async () => {
   const pool = await start<typeof typed>({}, urlOf('pool-typed.js'));
   expectTypeOf(calls(pool).add).toEqualTypeOf<(a: number, b: number) => Promise<number>>();
