@@ -119,3 +119,14 @@ test.each([{}, { delayMs: 4_000 }])('a schedule with %j keeps its pace when its 
     expect(await Promise.all(ticks.map(({ id }) => jobs.wait(id)))).toEqual([2, 3]);
   }),
 );
+
+test('a schedule whose runAt has passed ticks once at once, and keeps its phase', () =>
+  simulateJobs(options, async ({ cluster, open, task }) => {
+    await using jobs = await open();
+    const runAtMs = Math.floor(cluster.clock.wallMs()) - 33 * dayMs;
+    const nothing = task(() => null);
+    await jobs.schedule('wages', nothing, null, { everyMs: 14 * dayMs, runAt: new Date(runAtMs) });
+    await cluster.sleep(3_000);
+    expect((await take(jobs.list())).map(({ id }) => id)).toEqual([`wages@${runAtMs + 28 * dayMs}`]);
+    expect(await jobs.schedules()).toMatchObject([{ nextAtMs: runAtMs + 42 * dayMs }]);
+  }));
