@@ -6,7 +6,7 @@
  * that are the same on every replica.
  */
 import { CodedError, invariant, optionInvalid, type Random, seededRandom } from '@quorate/core';
-import { checkWhole, withOrigin } from '@quorate/core/internal';
+import { checkWhole, replayableError, withOrigin } from '@quorate/core/internal';
 
 /** The context passed to `wake`. The object is reused, so read it only during the call. */
 export interface WakeContext {
@@ -288,7 +288,7 @@ export class ReplicaApplyContext implements CommandContext {
   /** A field, so that `apply(command, { notify })` works. */
   readonly notify = (topic: string): void => {
     // Checked here, so that a wrong topic fails alike on replicas where queries wait and where none do.
-    if (typeof topic !== 'string') throw optionInvalid('topic', topic, 'a string');
+    if (typeof topic !== 'string') throw replayableError(optionInvalid('topic', topic, 'a string'));
     this.listener?.notify(topic);
   };
 

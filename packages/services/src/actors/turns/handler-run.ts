@@ -4,7 +4,7 @@
  */
 
 import { checkOptionNames } from '@quorate/consensus/client/waiting-call';
-import { checkName as checkKey, isWhole } from '@quorate/core/internal';
+import { checkName as checkKey, isWhole, replayableError } from '@quorate/core/internal';
 import { checkName, invalid, looksLikeDelay } from '../../format/limits.ts';
 import { ownCopyOf, type StoredValue, toStored } from '../../format/value.ts';
 import { frozenDefaults, jobOptionNames, startOf, termsOf } from '../../jobs/queue/queue-options.ts';
@@ -119,7 +119,9 @@ export class HandlerRun implements DurableActor {
     this.#requireRunning('setTimer');
     lookUp('timer', name, this.#handlers.timers);
     if (atMs !== null && !isWhole(atMs, 0))
-      throw invalid('atMs', atMs, 'whole milliseconds since 1970, or null to cancel the timer');
+      throw this.#refusal(
+        invalid('atMs', atMs, 'whole milliseconds since 1970, or null to cancel the timer'),
+      );
     if (atMs !== null && looksLikeDelay(atMs, this.#nowMs)) this.#objectToDelay(name, atMs);
     const timers = this.#timers.filter(([other]) => other !== name);
     if (atMs !== null) timers.push([name, atMs, atMs]);
@@ -132,13 +134,17 @@ export class HandlerRun implements DurableActor {
     // An actor with a version runs its handlers again to replay its log, so its jobs keep their defaults and checks.
     const isReplayed = this.#handlers.migrations === undefined;
     checkOptionNames(options as object, isReplayed ? jobOptionNames : awaitedJobOptionNames);
-    const [delayMs, runAtMs] = startOf(options, isReplayed ? 0 : this.#nowMs);
-    const job: OutboxJob = [
-      toStored(input, undefined, false),
-      delayMs > 0 ? this.nowMs + delayMs : runAtMs,
-      termsOf(task, options, isReplayed ? frozenDefaults : undefined),
-    ];
-    this.#jobs.push([job, this.#replyTo(options)]);
+    try {
+      const [delayMs, runAtMs] = startOf(options, isReplayed ? 0 : this.#nowMs);
+      const job: OutboxJob = [
+        toStored(input, undefined, false),
+        delayMs > 0 ? this.nowMs + delayMs : runAtMs,
+        termsOf(task, options, isReplayed ? frozenDefaults : undefined),
+      ];
+      this.#jobs.push([job, this.#replyTo(options)]);
+    } catch (error) {
+      throw this.#refusal(error);
+    }
   };
 
   readonly remove = (): void => {
@@ -210,6 +216,11 @@ export class HandlerRun implements DurableActor {
   /** From now on, a callback that the handler has left behind gets an error instead of having no effect. */
   end(): void {
     this.#hasEnded = true;
+  }
+
+  /** An actor with a version may have stored the message. */
+  #refusal(error: unknown): unknown {
+    return this.#handlers.migrations === undefined ? replayableError(error) : error;
   }
 
   #objectToDelay(name: string, atMs: number): void {
