@@ -53,6 +53,8 @@ export interface StoreUse {
     readonly seen: SharedArrayBuffer;
     /** Set if it runs a command, and not the app. */
     readonly isTool?: boolean;
+    /** Those that were given. The log and the rows share it, because one cause often stops both replacements. */
+    readonly routineWarnings?: Set<string>;
     warn(message: string): void;
   };
   /** @internal Set if the instance also keeps actors in rows. A loss of either theirs or the log's stops both. */

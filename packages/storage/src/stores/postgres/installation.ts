@@ -23,6 +23,8 @@ export interface SchemaPart {
   /** What a first installation runs before it creates the routines. */
   readonly before: string;
   readonly after?: string;
+  /** What runs once older routines were replaced. `entry` is still the former one. */
+  readonly afterReplacement?: string;
 }
 
 export interface Installation {
@@ -81,7 +83,7 @@ ${after}
 END IF;`;
 }
 
-function replacementOf({ revision, table }: SchemaPart): string {
+function replacementOf({ revision, table, afterReplacement = '' }: SchemaPart): string {
   return `IF entry.oid IS NOT NULL AND ${revisionIn('entry.prosrc')} < ${revision} THEN
   IF NOT pg_has_role(entry.proowner, 'USAGE') THEN
     RAISE insufficient_privilege USING MESSAGE = format('only the role %s may replace the routines', entry.proowner::regrole);
@@ -106,5 +108,6 @@ function replacementOf({ revision, table }: SchemaPart): string {
       EXECUTE format('GRANT EXECUTE ON ROUTINE %s TO %s', added, caller);
     END LOOP;
   END LOOP;
+  ${afterReplacement}
 END IF;`;
 }

@@ -29,6 +29,11 @@ const causes: readonly (readonly [RegExp, ErrorCode, advice: string])[] = [
   ],
   [/^3D000 |no such database/, 'ERR_NOT_ALLOWED', 'create the database, or correct the URL'],
   [
+    /row-level security/,
+    'ERR_NOT_ALLOWED',
+    "disable it for Quorate's tables, or add a policy that gives the role all their rows",
+  ],
+  [
     /^42501 .*\bset_config\b/,
     'ERR_NOT_ALLOWED',
     'grant the role EXECUTE on the function pg_catalog.set_config',

@@ -5,7 +5,7 @@ import type { Connection, ConnectionParts } from './connection.ts';
 import { installationOf, type SchemaPart } from './installation.ts';
 
 export interface RoutineUpdateParts extends Pick<ConnectionParts, 'options' | 'clock'> {
-  readonly instance?: Pick<NonNullable<StoreUse['instance']>, 'warn' | 'isTool'>;
+  readonly instance?: Pick<NonNullable<StoreUse['instance']>, 'warn' | 'isTool' | 'routineWarnings'>;
 }
 
 /** A start can wait for another instance's replacement. Later, calls wait for the same connection. */
@@ -60,7 +60,9 @@ export class RoutineUpdate {
         `uses the routines of an earlier release in the schema ${options.schema}, which lack the fixes of this one ` +
         `(${messageOf(error)}). ${isDenied ? 'Let' : 'It tries again every minute. If that keeps failing, let'} ` +
         `their owner run the SQL that \`quorate schema ${options.schema}\` prints`;
-      if (isNews) instance?.warn(`this instance ${this.#warning}`);
+      if (isNews && !instance?.routineWarnings?.has(this.#warning))
+        instance?.warn(`this instance ${this.#warning}`);
+      instance?.routineWarnings?.add(this.#warning);
     }
   }
 }

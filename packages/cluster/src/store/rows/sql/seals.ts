@@ -6,7 +6,8 @@
  * It is a row of the log's `prefixes`, so that restoring all tables of the actors does not replace it too. If all
  * have changed, the stamps decide.
  */
-import { s, settings } from './dialect.ts';
+import { hiddenRowsIn, tableNames as logTableNames } from '@quorate/storage/stores/postgres/schema';
+import { s, schemaName, settings } from './dialect.ts';
 import { markerName, markings } from './markers.ts';
 import { durableTables, tables } from './tables.ts';
 
@@ -60,7 +61,10 @@ BEGIN
   SELECT string_agg(key, ', ') FILTER (WHERE value IS NULL), string_agg(key, ', ') FILTER (WHERE value <> sealed->>key),
     bool_or(value = sealed->>key) INTO emptied, replaced, has_kept FROM jsonb_each_text(${s}.actor_origins_1(h));
   IF h IS NULL THEN emptied := 'actor_kinds'; END IF;
-  IF emptied IS NOT NULL THEN RETURN 'the rows of ' || emptied || ' are missing. ${restoreAdvice}'; END IF;
+  IF emptied IS NOT NULL THEN
+    RETURN coalesce(${hiddenRowsIn(`'${schemaName}'`, [...tableNames, ...logTableNames])},
+      'the rows of ' || emptied || ' are missing. ${restoreAdvice}');
+  END IF;
   IF has_kept AND replaced IS NOT NULL THEN
     RETURN 'the rows of ' || replaced || ' were replaced without those of the other tables. '
       || '${restoreAdvice}. If they were only copied, as by pg_repack, ' || accept;
