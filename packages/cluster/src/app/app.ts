@@ -18,6 +18,7 @@ import { processServices, type ServiceRegistry } from '../groups/service-registr
 import { startTimeoutMsDefault } from '../options/options.ts';
 import { AppModules } from './app-modules.ts';
 import { AppServices } from './app-services.ts';
+import { ApplyMarks } from './apply-marks.ts';
 import { type Emit, statusEvents } from './cluster-events.ts';
 import { Controller } from './controller.ts';
 import type { Host } from './host.ts';
@@ -56,6 +57,7 @@ export class App {
   readonly registry: ServiceRegistry;
   /** See `Environment.addHealthCheck`. */
   readonly healthChecks = new Set<HealthCheck>();
+  readonly applyMarks = new ApplyMarks((group) => this.connection.named.nameOf(group));
   readonly #process: OwnProcess;
   readonly #cluster: ActorSource;
   readonly #host: () => Host;
@@ -253,7 +255,8 @@ export class App {
         batches,
         traffic,
         outageOf: (node) => host().nodes.outageOf(node) ?? this.#lackOf(node, group),
-        outageNote: () => host().isolationNote ?? strandedNote(group, this.#groupsView),
+        outageNote: () =>
+          host().isolationNote ?? strandedNote(group, this.#groupsView) ?? this.applyMarks.note,
         onStatus: (status) => {
           onStatus(group, status);
           if (group === 0) host().firstGroupReported?.(status);

@@ -4,6 +4,7 @@ import { nodeActorName } from '@quorate/consensus/format/names';
 import type { NodeReports, NodeRoles, ReportMessage } from '@quorate/consensus/format/node-message';
 import type { NodeId } from '@quorate/core';
 import type { App } from '../app/app.ts';
+import { stoppingCommandAdvice } from '../app/apply-marks.ts';
 import type { HostView } from '../app/host.ts';
 import type { TimedRoles } from './replica-lag.ts';
 
@@ -31,10 +32,10 @@ export function slowNodesOf(nodes: ReadonlyMap<string, NodeRoles | string>): rea
 }
 
 export class NodeQuestions {
-  readonly #app: Pick<App, 'clock' | 'runtime'>;
+  readonly #app: Pick<App, 'clock' | 'runtime' | 'applyMarks'>;
   readonly #host: () => Pick<HostView, 'nodes'>;
 
-  constructor(app: Pick<App, 'clock' | 'runtime'>, host: () => Pick<HostView, 'nodes'>) {
+  constructor(app: Pick<App, 'clock' | 'runtime' | 'applyMarks'>, host: () => Pick<HostView, 'nodes'>) {
     this.#app = app;
     this.#host = host;
   }
@@ -66,11 +67,18 @@ export class NodeQuestions {
     timeoutMs: number,
   ): Promise<NodeReports[Type] | string> {
     const lifecycle = this.#host().nodes;
-    if (!lifecycle.isOpen(node)) return lifecycle.outageOf(node) ?? 'is starting';
+    const { applyMarks } = this.#app;
+    const withPlace = (why: string): string => {
+      const place = applyMarks.placeOf(node);
+      return place === undefined
+        ? why
+        : `${why}, and is ${place}. If it stays there, ${stoppingCommandAdvice}`;
+    };
+    if (!lifecycle.isOpen(node)) return withPlace(lifecycle.outageOf(node) ?? 'is starting');
     return this.#app.runtime
       .ref<ReportMessage, NodeReports[Type]>(`${node}/${nodeActorName}`)
       .ask(question, { timeoutMs })
-      .catch(() => lifecycle.outageOf(node) ?? `${lateAnswer} ${Math.round(timeoutMs)} ms`);
+      .catch(() => withPlace(lifecycle.outageOf(node) ?? `${lateAnswer} ${Math.round(timeoutMs)} ms`));
   }
 }
 

@@ -9,6 +9,7 @@ import type {
 } from '@quorate/consensus/format/node-message';
 import type { Credentials } from '@quorate/consensus/format/roster';
 import { HandlerPool } from '@quorate/consensus/handlers/handler-pool';
+import { setThreadMark } from '@quorate/consensus/state/apply-mark';
 import { type Behavior, defineActor, messageOf } from '@quorate/core';
 import { CertificateFiles, LinkAcceptor, type LoadOptions, type Transport } from '@quorate/core/internal';
 import type { FileSystem } from '@quorate/storage';
@@ -34,6 +35,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const argument = context.argument as NodeArgument;
   const platform = platformOf(context.clock);
   platform.replaceGlobals?.();
+  setThreadMark(argument.applyMark);
   const protocolCode = platform.outliveAppErrors(context.log);
   let isOpen = false;
   // A start that gets no descriptor fails and names the cause. A running node waits for one.

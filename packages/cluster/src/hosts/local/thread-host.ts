@@ -11,6 +11,7 @@ import {
   type NodeInspection,
 } from '@quorate/core';
 import type { App } from '../../app/app.ts';
+import { stoppingCommandAdvice } from '../../app/apply-marks.ts';
 import { type Emit, warningsOnly } from '../../app/cluster-events.ts';
 import type { Service } from '../../app/host.ts';
 import type { MemorySources, ServiceMemories } from '../../app/service-memories.ts';
@@ -90,7 +91,12 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
       const { reason, error } = failure === undefined ? exit : ({ reason: 'error', error: failure } as const);
       this.#failed.delete(node);
       this.#started.delete(node);
-      this.nodeEnded(node, reason, error === undefined ? reason : `${reason}: ${error.message}`);
+      const place = app.applyMarks.remove(node);
+      // A thread that was told to end may have been anywhere.
+      const isInApply = place !== undefined && (exit.reason === 'exit' || exit.reason === 'out-of-memory');
+      const how = isInApply ? `${reason} ${place}` : reason;
+      this.nodeEnded(node, reason, error === undefined ? how : `${how}: ${error.message}`);
+      if (isInApply) this.warnUnlessStopped(`node ${node} has ended ${place}: ${stoppingCommandAdvice}`);
       emit('node-down', { node, reason, error: error?.message });
     });
     system.on('node-up', ({ node }) => {
@@ -181,6 +187,7 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
       ...own,
       stateMachines: this.modules,
       startedVersions,
+      applyMark: this.parts.app.applyMarks.add(node),
       services: this.services.spawned,
     };
     const spawning = this.system.spawn(`${node}/${nodeActorName}`, actor, {

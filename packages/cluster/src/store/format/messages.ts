@@ -4,7 +4,10 @@ import type { StoreOptions, StorePlace } from '@quorate/storage/stores/store-opt
 
 /** What the app's thread gives to the node's actor, as a structured clone. */
 export interface EngineArgument
-  extends Pick<NodeArgument, 'stateMachine' | 'stateMachines' | 'startedVersions' | 'services' | 'tuning'> {
+  extends Pick<
+    NodeArgument,
+    'stateMachine' | 'stateMachines' | 'startedVersions' | 'applyMark' | 'services' | 'tuning'
+  > {
   readonly storage: StoreOptions;
   readonly place: StorePlace;
   /** What the earlier threads of this instance have seen of the store: see `lasting-value.ts`. */

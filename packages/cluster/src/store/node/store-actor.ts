@@ -2,6 +2,7 @@
 
 import type { MachineMessage, SpawnMessage } from '@quorate/consensus/format/node-message';
 import { HandlerPool } from '@quorate/consensus/handlers/handler-pool';
+import { setThreadMark } from '@quorate/consensus/state/apply-mark';
 import { type Behavior, defineActor, messageOf } from '@quorate/core';
 import type { Environment } from '../../groups/environment.ts';
 import { asServiceActor } from '../../groups/service-actor.ts';
@@ -20,6 +21,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const { storage, seen, stateMachine, loadWithinMs: withinMs } = argument;
   const platform = platformOf(context.clock);
   platform.replaceGlobals?.();
+  setThreadMark(argument.applyMark);
   platform.outliveAppErrors(context.log);
   let isOpen = false;
   const loader = nodeLoader(context, platform, { isOpen: () => isOpen, isRestartable: true });
@@ -29,6 +31,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const instance = {
     seen: seen.commit,
     isTool: argument.isTool,
+    routineWarnings: new Set<string>(),
     warn: (message: string) => context.log.warn(message),
   };
   const nonce = (): string => platform.randomBytes(12).toString('base64url');
