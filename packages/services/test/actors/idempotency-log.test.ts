@@ -146,7 +146,7 @@ test.each(['0.3.0', '0.4.0'] as const)('the format of %s never runs a call with 
 
 test.each(['', 'é'.repeat(129), 7, undefined])('a leader rejects the malformed key %#', (key) => {
   const check = machineOf(new Log([checkout]))[checkCommandKey];
-  expect(() => check([10, 'a', 'add', [], 0, key, ''])).toThrow('1 to 256 bytes');
+  expect(() => check([12, 'a', 'add', [], 0, key, ''])).toThrow('1 to 256 bytes');
 });
 
 test('a fingerprint ignores the order of fields at any depth, and nothing else', () => {

@@ -296,7 +296,7 @@ test('version 9 has the results that it has in 0.8.0', async () => {
   );
 });
 
-test('version 10 has the results that it had when logs were written', async () => {
+test('version 10 has the results that it has in 0.9.0', async () => {
   const told = await runRandomQueueCommands(1, false, 10);
   for (const part of ['"lacksResult":true', 'was cancelled. Call', 'has another runAt'])
     expect(told).toContain(part);

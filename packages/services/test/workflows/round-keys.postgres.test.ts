@@ -23,8 +23,8 @@ test('the key of a round counts once, whichever release gets its repetition', { 
   expect(await current.ask('append', 'a', 'second', 5)).toBe(1);
   expect(await earlier.ask('append', 'a', 'second', 5)).toBe(1);
 
-  // That release removes a run whatever its status, and has to delete keys that it does not know of.
-  await earlier.ask('call', 'remove', 'a');
+  // The keys end with their run, whichever release removes it.
+  await earlier.ask('call', 'remove', 'a', { force: true });
   await current.ask('call', 'start', 'a', 'saga');
   expect(await current.ask('append', 'a', 'second', 5)).toBe(0);
 });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { DurableActors, Jobs, Kv, Workflows, workflowActorUrl } from '@quorate/services';
 import journal from './journal.mjs';
 import order from './order.mjs';
-import tally, { hasQueries } from './tally.mjs';
+import tally from './tally.mjs';
 import trip from './trip.mjs';
 
 export default tally;
@@ -37,7 +37,7 @@ export async function openActions(cluster, patient) {
   const watch = async () => {
     for await (const page of tallies.watchQuery('byLength', rangeOf('0'))) livePages.push(summaryOf(page));
   };
-  if (hasQueries) watch().catch((error) => livePages.push(error));
+  watch().catch((error) => livePages.push(error));
   return {
     query: async (generation, options) =>
       summaryOf(await tallies.query('byLength', rangeOf(generation), options)),

@@ -159,7 +159,7 @@ class Audit {
   /** A page is a read of each tally of its generation, also of those that it lacks. */
   async keepQuerying(random: Random): Promise<void> {
     for (; !this.isOver; await sleep(random.below(pauseMsMax))) {
-      const children = this.#queriers;
+      const children = this.#children;
       if (this.#isResting || children.length === 0) continue;
       const [generation, beganAtMs] = [this.#generation, performance.now()];
       try {
@@ -254,16 +254,11 @@ class Audit {
     return `${Math.floor(this.#tokens / tokensPerGeneration)}`;
   }
 
-  /** The previous release has no queries. */
-  get #queriers(): Child[] {
-    return this.#children.filter((_, at) => this.#releases[at] === undefined);
-  }
-
   /** Each instance has a live query of the first generation, which must never go back, and has to reach the end. */
   async #judgePages(): Promise<void> {
     for (const pages of this.#pages.values()) this.violations.push(...wrongPages(pages));
     if (this.violations.length > 0) return;
-    for (const child of this.#queriers)
+    for (const child of this.#children)
       await eventually(async () => {
         const pages = await child.ask<Page[]>('livePages');
         const last = await child.ask<Page>('query', '0', patient);

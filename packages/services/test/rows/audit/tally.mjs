@@ -1,12 +1,9 @@
 /** Its list shows the order of its calls. Its timer has to pass each token once, and a journal has to get them in that order. */
-import { DurableActors, defineDurableActor } from '@quorate/services';
-
-/** Instances of 0.8.0 run this too. Their commits leave its actors stale. */
-export const hasQueries = 'query' in DurableActors.prototype;
+import { defineDurableActor } from '@quorate/services';
 
 export default defineDurableActor({
   state: { tokens: [], waiting: [], passed: [], generation: '', length: 0 },
-  ...(hasQueries && { indexes: { byLength: ['generation', 'length'] } }),
+  indexes: { byLength: ['generation', 'length'] },
   timers: { pass: ({ state }) => void state.passed.push(...state.waiting.splice(0)) },
   methods: {
     add({ id, state, nowMs, setTimer, send }, token) {

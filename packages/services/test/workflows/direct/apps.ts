@@ -20,7 +20,7 @@ interface Calls {
   /** Without `storage`, it connects as a client. */
   join(options: object): undefined;
   work(options: WorkflowsOptions): undefined;
-  call(method: 'start' | 'notify' | 'cancel' | 'remove', id: string, value?: string): undefined;
+  call(method: 'start' | 'notify' | 'cancel' | 'remove', id: string, value?: string | object): undefined;
   append(id: string, idempotencyKey: string, value: number): number;
   /** @returns the statuses of the runs, once they have ended */
   ends(ids: readonly string[]): (string | null)[];
