@@ -23,11 +23,12 @@ describe.each(['raft', 'multi-paxos'])('%s', (algorithm) => {
     let applied = 0;
     const counter = defineStateMachine({ version: 1 }, () => {
       let count = 0;
-      const isCounted = !isSpareInstance();
+      const isRehearsing = isSpareInstance();
       return {
         apply(command) {
+          if (isRehearsing) return ++count;
           if (Array.isArray(command)) world.spend(command[0]);
-          if (isCounted) applied += 1;
+          applied += 1;
           return ++count;
         },
         query: () => count,
