@@ -7,6 +7,7 @@ import { renewsLeaseKey } from '@quorate/consensus/state/machine-extensions';
 import { type CodedError, invariant } from '@quorate/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { oneInCi } from '../../core/test/ci-sample.ts';
+import { isSpareInstance } from '../src/cluster/spare-instance.ts';
 import { World } from '../src/world/world.ts';
 import { ways } from './ways.ts';
 
@@ -32,12 +33,14 @@ async function start(way: string) {
   const stateMachine = new URL('simulated:slow');
   const slow = defineStateMachine({ version: 1 }, () => {
     let count = 0;
+    // Like the trial, the rehearsal would change the capacity within a test.
+    const isTimed = !isSpareInstance();
     return {
       [renewsLeaseKey]: (command: unknown) => command === 'renew',
       apply(command) {
         const { ms = command } = Object(command);
         if (typeof ms !== 'number') return null;
-        world.spend(ms);
+        if (isTimed) world.spend(ms);
         return ++count;
       },
       query(ms) {

@@ -113,12 +113,12 @@ test('only the first 16 commands run three times, and the real instance keeps it
 test('slow commands are not run three times', () => {
   let nowMs = 0;
   const read = (): void => {
-    nowMs += 100;
+    nowMs += 40;
   };
   const { state, propose } = groupOf({ read });
   state.checkQueries({ nowMs: () => nowMs }, () => undefined);
   propose(10);
-  expect(nowMs).toBe(2 * 300 + 8 * 100);
+  expect(nowMs).toBe((2 * 3 + 8) * 40);
 });
 
 test('a group that began at an earlier level or from a snapshot is not rehearsed', async () => {

@@ -6,6 +6,7 @@ import { defineStateMachine } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { networkedAlgorithm } from '../../src/algorithms.ts';
+import { isSpareInstance } from '../../src/cluster/spare-instance.ts';
 import { clusterOf } from '../../src/processes/checked-calls.ts';
 import type { Process } from '../../src/world/process.ts';
 import { addressOf } from '../../src/world/simulated-routes.ts';
@@ -28,16 +29,15 @@ class Members extends World {
   readonly byName = new Map<string, Process>();
   applyMs = (_member: string): number => 0;
   readonly counter = defineStateMachine({ version: 1 }, () => ({
-    apply: () =>
-      this.spend(
-        this.applyMs(
-          names.find((name) => this.byName.get(name)?.nodes.get(name)?.clock === this.time.running) ?? '',
-        ),
-      ),
+    apply: isSpareInstance() ? () => undefined : () => this.spend(this.applyMs(this.#runningMember)),
     query: () => 0,
     snapshot: () => 0,
     restore: () => undefined,
   }));
+
+  get #runningMember(): string {
+    return names.find((name) => this.byName.get(name)?.nodes.get(name)?.clock === this.time.running) ?? '';
+  }
 
   get cluster() {
     return clusterOf(this.byName.get('b'));
