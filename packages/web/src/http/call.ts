@@ -1,8 +1,8 @@
 /** A call, from its permit to its result, and what its refusal says about earlier attempts. */
 import type { Arrival } from './arrivals.ts';
-import { validate } from './input.ts';
+import { furtherIdsOf, validate } from './input.ts';
 import type { Opened } from './listing.ts';
-import { type Address, permitFor } from './permit.ts';
+import { type Address, permitFor, requireAllowed } from './permit.ts';
 import { malformed, notFound, Problem, problemOfCall, problemOfRejection } from './problems.ts';
 
 export interface Call extends Address {
@@ -26,11 +26,11 @@ export async function runCall(call: Call, app: Opened): Promise<unknown> {
     // These come from `allow`, from a run that has been removed, and from `withArgs`.
     if (key === undefined || !(error instanceof Problem && [403, 404, 422].includes(error.status)))
       throw error;
-    const isInDoubt = arrival.hasTwin() || (await target.hasKey(id, key).catch(() => true));
+    const isInDoubt = arrival.hasTwin() || (await target.hasKey(id, key, method).catch(() => true));
     throw isInDoubt ? error.inDoubt() : error;
   }
   // A run compares a repetition by its values, which `withArgs` may have changed.
-  const isRepeated = kind.isWorkflow && key !== undefined && (await target.hasKey(id, key));
+  const isRepeated = kind.isWorkflow && key !== undefined && (await target.hasKey(id, key, method));
   if (!arrival.pass(caller.id))
     throw malformed('The client has left, and a later call has overtaken this one.', 408);
   try {
@@ -46,8 +46,21 @@ async function argumentsOf(call: Call, app: Opened): Promise<unknown[]> {
   const { run } = await permitFor(call, app);
   // `allow` has seen no run, so the call must not reach one that somebody else starts meanwhile.
   if (kind.isWorkflow && run === undefined && access.method !== 'start') throw notFound();
-  const { schema = true, args: argsOf } = kind.methods.get(access.method) ?? {};
-  const input = await validate(schema, body);
+  const { schema = true } = kind.methods.get(access.method) ?? {};
+  const args = await made(call, await validate(schema, body));
+  if (!kind.transactions?.has(access.method)) return args;
+  if (!Array.isArray(args[0]))
+    throw new TypeError(
+      `withArgs of the transaction ${access.method} has to return an array of further ids first`,
+    );
+  const further = furtherIdsOf(access.id, args[0]);
+  for (const id of further) await requireAllowed(kind, { ...access, id, isFirst: false });
+  return [further, ...args.slice(1)];
+}
+
+/** What `withArgs` makes of the input. */
+async function made({ kind, access }: Call, input: unknown[]): Promise<unknown[]> {
+  const argsOf = kind.methods.get(access.method)?.args;
   try {
     const args = argsOf ? await argsOf(input[0], access) : input;
     if (!Array.isArray(args)) throw new TypeError(`withArgs of ${access.method} has to return an array`);

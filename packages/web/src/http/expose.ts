@@ -19,7 +19,7 @@ export interface ExposeOptions<Who = Caller, Actors = unknown, Flows = unknown, 
    * @param context The second argument of `fetch`, or the `IncomingMessage` of `listener`.
    */
   identify(request: Request, context: unknown): Who | undefined | null | Promise<Who | undefined | null>;
-  /** For each kind of actor: `allow`, and any of `methods`, `rejections`, `read` and `view`. */
+  /** For each kind of actor: `allow`, and any of `methods`, `transactions`, `rejections`, `read` and `view`. */
   readonly actors?: Actors;
   /** For each workflow: `allow`, and any of `start`, `notices`, `rounds`, `cancel` and `view`. */
   readonly workflows?: Flows;

@@ -1,6 +1,7 @@
 /** Reads what a request says. Whatever Quorate could not store is refused here, so its own errors never mean bad input. */
 import { hash } from 'node:crypto';
 import { invalidInputOf } from '@quorate/services/actors/thread/invalid-input';
+import { transactionActorsMax } from '@quorate/services/actors/transactions';
 import { fitsIn, nameBytesMax } from '@quorate/services/format/limits';
 import type { Caller, StandardSchema } from './listing.ts';
 import { malformed, Problem } from './problems.ts';
@@ -32,9 +33,21 @@ function unwrapped(decoded: string): string {
 }
 
 export function idOf(decoded: string): string {
-  const id = unwrapped(decoded);
-  if (isId(id)) return id;
+  return checkedId(unwrapped(decoded));
+}
+
+function checkedId(id: unknown): string {
+  if (typeof id === 'string' && isId(id)) return id;
   throw malformed('An id has 1 to 1,024 bytes of UTF-8, no NUL or leading BOM, and is not . or ..');
+}
+
+/** They usually come from the body. @returns a copy, so that the transaction gets exactly the ids that `allow` has seen */
+export function furtherIdsOf(first: string, given: readonly unknown[]): string[] {
+  if (given.length >= transactionActorsMax)
+    throw malformed(`A transaction has at most ${transactionActorsMax} ids.`);
+  const ids = Array.from(given, checkedId);
+  if (new Set([first, ...ids]).size <= ids.length) throw malformed('A transaction cannot name an id twice.');
+  return ids;
 }
 
 /** The input of a query takes the place of an id, as JSON. */

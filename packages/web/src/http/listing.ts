@@ -42,7 +42,7 @@ export type WithArgs<Who, Input, Args, Output = unknown> = {
 
 /**
  * Lists a method whose arguments the server makes: `withArgs(z.string(), (text, { caller }) => [caller.id, text])`.
- * For a query, they are the name of an index and the range.
+ * For a query, they are the name of an index and the range. For a transaction, an array of its further ids comes first.
  * @param schema `true` if the method takes no input.
  * @param args It runs after `allow` and the schema. For a repeated key, it has to return the same arguments.
  */
@@ -71,22 +71,48 @@ export type RunWithInput<Input = unknown, Result = unknown> = WorkflowInfo<Resul
 
 export type At<Type, Name> = Name extends keyof Type ? Type[Name] : unknown;
 export type PartsOf<Service> =
-  Service extends DurableActors<infer State, infer Methods, infer Collections, infer Indexes>
-    ? { state: State; methods: Methods; collections: Collections; indexes: Indexes }
+  Service extends DurableActors<
+    infer State,
+    infer Methods,
+    infer Collections,
+    infer Indexes,
+    infer Transactions
+  >
+    ? {
+        state: State;
+        methods: Methods;
+        collections: Collections;
+        indexes: Indexes;
+        transactions: Transactions;
+      }
     : never;
 type RunOf<Service> =
   Service extends Workflows<infer Input, infer Result> ? RunWithInput<Input, Result> : never;
 type MethodsOf<Service> = PartsOf<Service>['methods'];
+type TransactionsOf<Service> = PartsOf<Service>['transactions'];
 type CollectionsOf<Service> = PartsOf<Service>['collections'];
 type ParametersOf<Method> = Method extends (actor: never, ...args: infer Args) => unknown ? Args : never;
 export type ReturnOf<Method> = Method extends (...args: never) => infer Result ? Result : never;
 
 /** `OwnRead` is the listing's own `read`, which decides the collections that `view` gets. */
 interface ActorListing<Service, Who, OwnRead> {
-  /** Only `true` permits the request. */
-  readonly allow: (access: Access<Who, keyof MethodsOf<Service>>) => Awaitable<boolean>;
+  /** Only `true` permits the request. For a transaction it is asked about every id. */
+  readonly allow: (
+    access: Access<Who, keyof MethodsOf<Service> | keyof TransactionsOf<Service>> & {
+      /** It is false only for the further actors of a transaction. */
+      readonly isFirst: boolean;
+    },
+  ) => Awaitable<boolean>;
   readonly methods?: {
     readonly [Name in keyof MethodsOf<Service>]?: Listed<Who, ParametersOf<MethodsOf<Service>[Name]>>;
+  };
+  /** Each becomes a method of its first actor: `withArgs(schema, (input) => [[input.to], input.cents])`. */
+  readonly transactions?: {
+    readonly [Name in keyof TransactionsOf<Service>]?: WithArgs<
+      Who,
+      unknown,
+      [furtherIds: readonly string[], ...ParametersOf<TransactionsOf<Service>[Name]>]
+    >;
   };
   /** The errors whose code, message and details reach the caller. */
   readonly rejections?: readonly Rejection[];
@@ -135,7 +161,7 @@ export type WorkflowsOption<App extends Opened, Who, Given> = Checked<
 export type Checked<Given, Known> = Given & Known & NoInfer<OnlyKnown<Given, Known, 'kinds'>>;
 type OnlyKnown<Given, Known, Level> = {
   [Name in keyof Given]: Name extends keyof Known
-    ? [Level, Name] extends ['kinds', unknown] | ['fields', 'methods' | 'read']
+    ? [Level, Name] extends ['kinds', unknown] | ['fields', 'methods' | 'transactions' | 'read']
       ? OnlyKnown<Given[Name], NonNullable<Known[Name]>, Level extends 'kinds' ? 'fields' : 'names'>
       : Name extends 'view'
         ? Synchronous<ReturnOf<Given[Name]>>
@@ -165,7 +191,10 @@ export type ApiTypes<App extends Opened, Actors, Flows, Queries> = Plain<
     [Kind in keyof Actors | keyof Flows]: {
       view: ReturnOf<At<At<Actors & Flows, Kind>, 'view'>>;
       methods: Kind extends keyof Actors
-        ? Plain<ActorCalls<At<Actors[Kind], 'methods'>, MethodsOf<At<App['actors'], Kind>>>>
+        ? Plain<
+            ActorCalls<At<Actors[Kind], 'methods'>, MethodsOf<At<App['actors'], Kind>>> &
+              ActorCalls<At<Actors[Kind], 'transactions'>, TransactionsOf<At<App['actors'], Kind>>>
+          >
         : Plain<WorkflowCalls<At<Flows, Kind>>>;
     };
   }

@@ -96,7 +96,7 @@ export function problemOfCall(error: unknown): unknown {
   if (hasCode(error, 'ERR_NOT_FOUND')) return notFound();
   const { code, details } = hasCode(error, 'ERR_COMMAND_FAILED') ? Object(Object(error).details) : Object();
   // This process has the method, so the one that runs the actors has an earlier release of the app.
-  if (code === 'ERR_OPTION_INVALID' && details?.option === 'method')
+  if (code === 'ERR_OPTION_INVALID' && ['method', 'transaction'].includes(details?.option))
     return unavailable('ERR_UPGRADE_PENDING');
   if (!hasCode(error, 'ERR_CONFLICT')) return error;
   // The only conflict of an actor's method is that of its key. Those that `Workflows` reports name no method.

@@ -90,7 +90,7 @@ export class TransactionRun {
       // The method may have left half a change behind.
       const { method, error } = this.#methodFailure;
       const line = `the transaction "${this.#name}" returned after its method "${method}" had thrown, and had no effect. Check before you call the method, or let the transaction throw too. The error was: ${messageOf(error)}`;
-      throw invalid('transaction', this.#name, 'one that throws if one of its methods does', line);
+      throw invalid('handler', this.#name, 'one that throws if one of its methods does', line);
     }
     for (const [turn, contents] of this.#removed ?? [])
       if (!isDeepStrictEqual(turn.contents(), contents)) throw this.#lostChange(turn);
@@ -100,12 +100,7 @@ export class TransactionRun {
   #lostChange({ id }: HandlerRun, method?: string): Error {
     const action = method === undefined ? 'changed' : `called the method "${method}" with`;
     const line = `the transaction "${this.#name}" ${action} the actor ${JSON.stringify(id)} after its remove(), and had no effect`;
-    this.#mistake ??= invalid(
-      'transaction',
-      this.#name,
-      'one that removes an actor as its last use of it',
-      line,
-    );
+    this.#mistake ??= invalid('handler', this.#name, 'one that removes an actor as its last use of it', line);
     return this.#mistake;
   }
 }
