@@ -19,6 +19,14 @@ export const accountWith = (addEuro) => ({
       for (const endMs = performance.now() + 80; performance.now() < endMs; );
     },
   },
+  transactions: {
+    /** Half of it would leave a euro without its payment, or the reverse. */
+    payFor([{ state }, { id, collections, send }], payment) {
+      addEuro(state);
+      collections.payments.set(payment, true);
+      send('payees', id).receive(payment);
+    },
+  },
 });
 
 export default defineDurableActor({ ...accountWith((state) => state.euros++), state: { euros: 0 } });

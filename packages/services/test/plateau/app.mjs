@@ -74,7 +74,10 @@ async function misplacedPayers() {
 const writes = {
   key: (id) => kv.put(`orders/${id}`, id, patient),
   row: (id) => db.run('insert into orders values (?)', [id], patient),
-  payment: (id) => payers.at(`account/${id % accountCount}`, patient).pay(id),
+  payment(id) {
+    const ids = [id, id + 1].map((one) => `account/${one % accountCount}`);
+    return id % 3 === 0 ? payers.transact(ids, patient).payFor(id) : payers.at(ids[0], patient).pay(id);
+  },
 };
 
 const calls = {

@@ -106,7 +106,12 @@ export class CommitModel {
     const { batch, writer, delayMs } = commit;
     const { kind, nowMs } = batch;
     const { keys, wakes, collections, jobs, turns } = this.tables;
-    const lost = batch.changes.filter((change) => this.#loses(commit, change)).map(({ id }) => id);
+    const losing = batch.changes.filter((change) => this.#loses(commit, change));
+    const lost = batch.changes
+      .filter((one) =>
+        losing.some(({ id, link }) => id === one.id || (link !== undefined && link === one.link)),
+      )
+      .map(({ id }) => id);
     const counts = ({ id }: { readonly id: string }): boolean => !lost.includes(id);
 
     // Names and defaults belong to no change, so they always count.

@@ -62,7 +62,8 @@ export function drawCommit(model: CommitModel, random: Random, nowMs: number): C
     const changesCollections = maybe(true, 0.6);
     const [timers, state] = [maybe(bytes()), maybe(bytes())];
     const [tag, migrations] = [random.below(2 ** 30), random.chance(0.2) ? 1 : 0];
-    batch.changes.push({ id, base, tag, migrations, timers, state, isRemoved, changesCollections });
+    const link = maybe(random.below(2), 0.4);
+    batch.changes.push({ id, base, tag, migrations, timers, state, isRemoved, changesCollections, link });
 
     for (const key of some(entryKeys, 0.05))
       batch.keys.push({ id, key, expires: pick([time(), -500]), answer: bytes() });

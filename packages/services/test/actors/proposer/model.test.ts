@@ -16,8 +16,9 @@ import {
   runAgain,
   timersBehind,
 } from '../../../src/actors/message.ts';
+import { type Change, decodeEffects, encodeEffects, tagOf } from '../../../src/actors/replicated/effects.ts';
 import type { StoredValue } from '../../../src/format/value.ts';
-import { call, type Entry, Log, type Machine } from '../log.ts';
+import { call, type Entry, Log, type Machine, transaction } from '../log.ts';
 import { actions, Model, type Run, type Work } from './model.ts';
 import { ScriptedThreads } from './scripted-threads.ts';
 
@@ -31,6 +32,10 @@ interface Setting {
   readonly actions?: readonly Work['action'][];
   /** Between two calls. */
   readonly pausesMs?: readonly number[];
+  /** Whether half of the calls are transactions. */
+  readonly hasTransactions?: boolean;
+  /** Plants a fault: a link keeps only these changes. */
+  readonly staysLinked?: (change: Change) => boolean;
 }
 
 interface Call {
@@ -42,6 +47,7 @@ interface Call {
 }
 
 const seeds = Number(process.env['QUORATE_MODEL_SEEDS'] ?? 16);
+const firstSeed = Number(process.env['QUORATE_MODEL_FIRST_SEED'] ?? 1);
 const ids = ['a', 'a', 'b', 'c'];
 const callsPerSeed = 60;
 const mixedMs = [0, 0, 0, 0, 0, 0, 0, 0, 2, 6, 30, 70, 300];
@@ -98,13 +104,33 @@ class Play {
       };
       const earlier = calls.at(-this.#pick([1, 1, 2, 10]));
       const repeats = earlier?.work.key !== undefined && this.#pick([true, false]);
-      const { id, work } = repeats ? earlier : { id: this.#pick(ids), work: fresh };
+      const { id, work } = repeats ? earlier : this.#addressed(fresh);
       const made = { id, work, home: this.world.random.below(proposers), ticket: 0 };
       calls.push(made);
       this.#ready.add(made);
       if (!hasRivals && this.#strikes(0.2)) this.#tenure += 1;
       await this.world.sleep(this.#pick(pausesMs));
     }
+  }
+
+  #addressed(work: Work): Pick<Call, 'id' | 'work'> {
+    const id = this.#pick(ids);
+    if (!this.#setting.hasTransactions || this.#pick([true, false])) return { id, work };
+    const others = [...new Set([this.#pick(ids), this.#pick(ids), 'd'].slice(0, this.#pick([2, 2, 3])))];
+    const allowed = (this.#setting.actions ?? actions).filter((action) => action !== 'throw');
+    const parts = others.filter((one) => one !== id).map((one) => ({ id: one, action: this.#pick(allowed) }));
+    // The messages of three actors share the room with the result.
+    const resultLength = work.resultLength === 3_000 ? 1_500 : (work.resultLength ?? 0);
+    return { id, work: { ...work, parts, resultLength } };
+  }
+
+  /** The entry as a faulty replica would treat it. */
+  #withFault(entry: Entry): Entry {
+    const { staysLinked } = this.#setting;
+    if (staysLinked === undefined) return entry;
+    const [proposer, tag, changes, defaults, links = []] = decodeEffects(entry.effects);
+    const kept = links.map((link) => link.filter((at) => staysLinked(changes[at] as Change)));
+    return { ...entry, effects: encodeEffects([proposer, tag, changes, defaults, kept]) };
   }
 
   async #propose(machine: Machine, self: number): Promise<void> {
@@ -137,9 +163,10 @@ class Play {
   #apply(entry: Entry, stampMs: number, batch: readonly Call[]): void {
     const { model } = this;
     this.#log.stamp.ms = stampMs;
-    const answers = this.#log.apply(entry);
+    const answers = this.#log.apply(this.#withFault(entry));
     const answered = answers.map((answer) => model.runs[Number(textOf(answer))]);
-    const journal = this.#readJournal();
+    const noted = this.#readJournal();
+    const journal = noted.filter(({ isPart }) => !isPart);
     for (const run of journal)
       assert(run.cause !== 'call' || answered.includes(run), 'a call that takes effect gets its answer');
     const unrecorded = new Set(
@@ -147,8 +174,14 @@ class Play {
     );
     for (const run of unrecorded)
       assert(run.hasThrown || run.work.action === 'look', 'a call that returns takes effect');
-    for (const run of [...journal, ...unrecorded].sort((one, other) => one.number - other.number))
-      model.count(run);
+    const counting = [...journal, ...unrecorded].sort((one, other) => one.number - other.number);
+    const parts = counting.flatMap(({ parts = [], hasThrown }) => (hasThrown ? [] : parts));
+    assert.deepEqual(
+      new Set(noted.filter(({ isPart }) => isPart)),
+      new Set(parts.filter(({ work }) => work.action !== 'look')),
+      'a transaction takes effect at all its actors or at none',
+    );
+    for (const run of counting) model.count(run);
     const resultBytes = answered.reduce(
       (sum, run) => sum + (run?.hasThrown ? 0 : (run?.work.resultLength ?? 0)),
       0,
@@ -196,7 +229,8 @@ class Play {
 }
 
 function commandOf({ id, work, ticket }: Call): unknown {
-  const plain = call(id, 'call', work);
+  const others = work.parts?.map((part) => part.id);
+  const plain = others ? transaction([id, ...others], 'call', work) : call(id, 'call', work);
   return (work.key === undefined ? plain : withKey(plain, work.key, false)).toSpliced(4, 1, ticket);
 }
 
@@ -205,7 +239,7 @@ function textOf(answer: unknown): unknown {
 }
 
 async function playSeeds(setting: Setting, check?: (play: Play) => void): Promise<void> {
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const play = new Play(seed, setting);
     try {
       await play.world.complete('all work', play.run(), 60_000);
@@ -249,3 +283,44 @@ test.for<[string, Setting]>([
   ],
   ['in bursts that overflow their entries', { proposers: 1, durationsMs: [0], pausesMs: [0] }],
 ])('the rules hold %s', ([, setting]) => playSeeds({ ...setting, hasFaults: true }));
+
+test('without faults, each quick transaction is answered by its first entry', () =>
+  playSeeds({ proposers: 1, durationsMs: [0], hasTransactions: true }, ({ returns }) =>
+    expect(returns).toBe(0),
+  ));
+
+const readingRivals: Setting = {
+  ...rivals,
+  durationsMs: [0],
+  actions: ['write', 'write', 'look', 'remove'],
+  pausesMs: [15],
+};
+
+test.for<[string, Setting]>([
+  ['while leaders change', { proposers: 2, durationsMs: mixedMs }],
+  ['among rivals', { ...rivals, durationsMs: mixedMs }],
+  ['among rivals that read and remove', readingRivals],
+  ['in bursts that overflow their entries', { proposers: 1, durationsMs: [0], pausesMs: [0] }],
+])('with transactions, the rules hold %s', ([, setting]) =>
+  playSeeds({ ...setting, hasFaults: true, hasTransactions: true }),
+);
+
+const isAbsent = ([, baseTag]: Change) => baseTag === tagOf(undefined);
+
+test.for<[string, RegExp, (change: Change) => boolean]>([
+  ['half a link is stored', /takes effect/, (change) => change[2] === 'same'],
+  [
+    'an actor that was only read is not checked',
+    /latest state|takes effect/,
+    (one) => one[2] !== 'same' || isAbsent(one),
+  ],
+  [
+    'an absent actor is not checked',
+    /latest state|takes effect/,
+    (one) => one[2] !== 'same' || !isAbsent(one),
+  ],
+])('the model fails when %s', ([, rule, staysLinked]) =>
+  expect(playSeeds({ ...readingRivals, hasTransactions: true, staysLinked })).rejects.toMatchObject({
+    cause: { message: expect.stringMatching(rule) },
+  }),
+);

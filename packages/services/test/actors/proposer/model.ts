@@ -12,6 +12,8 @@ export interface Work {
   /** Every run takes at least this long, so slow work cannot finish by a lucky quick run. */
   readonly leastMs: number;
   readonly resultLength?: number;
+  /** Only for a transaction: what it does with its further actors. */
+  readonly parts?: readonly { readonly id: string; readonly action: Work['action'] }[] | undefined;
 }
 
 export interface Run {
@@ -25,6 +27,9 @@ export interface Run {
   readonly nowMs: number | undefined;
   readonly durationMs: number;
   readonly hasThrown: boolean;
+  /** Only in a transaction. The run of its first actor has those of the others, which count exactly if it does. */
+  parts?: readonly Run[];
+  isPart?: boolean;
 }
 
 interface Expected {
@@ -60,6 +65,7 @@ export class Model {
       call: (actor, work: Work) => this.#run(actor, 'call', work),
       receive: (actor, work: Work) => this.#run(actor, 'message', work),
     },
+    transactions: { call: (actors, work: Work) => this.#transact(actors, work) },
   });
 
   constructor(draw: () => { durationMs: number; throws: boolean }) {
@@ -72,12 +78,13 @@ export class Model {
     );
   }
 
-  firstRunOf(id: string, { key }: Work): Run | undefined {
-    return this.#firstByKey.get(`${id}/${key}`);
+  firstRunOf(id: string, work: Work): Run | undefined {
+    return this.#firstByKey.get(nameOfKey(id, work));
   }
 
   /** Checks that the run can follow those that have counted before it, and applies it. */
-  count(run: Run): void {
+  count(run: Run, hasThrown = run.hasThrown): void {
+    for (const part of run.parts ?? []) this.count(part, hasThrown);
     const { id, cause, work, nowMs } = run;
     const actor = this.actors.get(id) ?? { last: -1, nowMs: 0, timerAtMs: undefined };
     const must = (holds: boolean, rule: string) =>
@@ -98,12 +105,26 @@ export class Model {
       must(this.#messages[at]?.name === work.name, 'messages arrive once, and in order');
       this.#messages.splice(at, 1);
     }
-    if (run.hasThrown) return;
-    if (work.key !== undefined) this.#firstByKey.set(`${id}/${work.key}`, run);
+    if (hasThrown) return;
+    if (work.key !== undefined) this.#firstByKey.set(nameOfKey(id, work), run);
     if (work.action === 'post') this.#messages.push(...postedBy(run).map(({ name }) => ({ id, name })));
     if (work.action === 'setTimer') actor.timerAtMs = (nowMs as number) + timerMs;
     if (work.action === 'remove') this.actors.delete(id);
     if (writes(work)) this.actors.set(id, { ...actor, last: run.number });
+  }
+
+  #transact([first, ...others]: readonly [Actor, ...Actor[]], work: Work): string {
+    const { name, readsTime = false } = work;
+    const parts = others.map((actor, at) => {
+      const action = work.parts?.[at]?.action ?? 'look';
+      const number = this.#run(actor, 'call', { name, action, readsTime, leastMs: 0 });
+      return Object.assign(this.runs[Number(number)] as Run, { isPart: true });
+    });
+    try {
+      return this.#run(first, 'call', work);
+    } finally {
+      (this.runs.at(-1) as Run).parts = parts;
+    }
   }
 
   #run(actor: Actor, cause: Run['cause'], work: Work): string {
@@ -141,6 +162,10 @@ export class Model {
 type Actor = DurableActor<{ last: number; timerLeastMs: number }, 'ring', never> & {
   send(to: string, id: string): Record<string, (...args: unknown[]) => void>;
 };
+
+function nameOfKey(id: string, { key, parts }: Work): string {
+  return `${parts === undefined ? id : 'any transaction'}/${key}`;
+}
 
 function writes({ action }: Work): boolean {
   return action === 'write' || action === 'throw' || action === 'setTimer';

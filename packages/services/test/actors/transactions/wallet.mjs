@@ -93,11 +93,11 @@ export default defineDurableActor({
       if (other.collections.lines.has('mine')) throw new Declined('No.');
       own.collections.lines.set('mine', 1);
     },
-    /** It takes at least this much real time. */
-    slowTransfer([from, to], /** @type {number} */ cents, /** @type {number} */ ms) {
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
-      this.add(to, cents);
-      return this.add(from, -cents);
+    /** It moves a cent even from an empty wallet, and takes at least this much real time. */
+    shift([from, to], /** @type {number} */ ms) {
+      if (ms > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+      from.state.cents -= 1;
+      to.state.cents += 1;
     },
   },
 });

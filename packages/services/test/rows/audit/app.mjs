@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { DurableActors, Jobs, Kv, Workflows, workflowActorUrl } from '@quorate/services';
 import journal from './journal.mjs';
+import * as lists from './lists.mjs';
 import order from './order.mjs';
 import tally from './tally.mjs';
 import trip from './trip.mjs';
@@ -9,6 +10,7 @@ import trip from './trip.mjs';
 export default tally;
 
 export const stateMachines = {
+  ...lists.stateMachines,
   journal: new URL('./journal.mjs', import.meta.url),
   order: new URL('./order.mjs', import.meta.url),
   trip: workflowActorUrl,
@@ -39,6 +41,7 @@ export async function openActions(cluster, patient) {
   };
   watch().catch((error) => livePages.push(error));
   return {
+    ...(await lists.openActions(cluster, patient)),
     query: async (generation, options) =>
       summaryOf(await tallies.query('byLength', rangeOf(generation), options)),
     livePages() {

@@ -13,14 +13,16 @@ const [seconds, seed] = [Number(QUORATE_AUDIT_SECONDS), Number(QUORATE_AUDIT_SEE
 const replacing = (routine: string, text: string, by: string): string =>
   `DO $do$ BEGIN EXECUTE replace(pg_get_functiondef('quorate.${routine}'::regproc), '${text}', '${by}'); END $do$`;
 
-test.concurrent('each acknowledged call, message, job and workflow counts once under faults, and in order', {
+test.concurrent('each acknowledged call, transaction, message, job and workflow counts once under faults, and in order', {
   timeout: 1_000 * (seconds + 300),
 }, async () => {
-  const { violations, counts, version } = await audit({ seed, seconds, faults: allFaults });
-  if (seconds > 0) console.log(`PostgreSQL ${version}, ${coresUsed().toFixed(2)} cores`, counts);
+  const { violations, counts, lists, version } = await audit({ seed, seconds, faults: allFaults });
+  if (seconds > 0)
+    console.log(`PostgreSQL ${version}, ${coresUsed().toFixed(2)} cores`, counts, lists.counts);
   expect(violations).toEqual([]);
   expect(counts['add acknowledged']).toBeGreaterThan(30);
   expect(counts['order acknowledged']).toBeGreaterThan(4);
+  expect(lists.counts['transaction ok']).toBeGreaterThan(10);
   expect(counts['page']).toBeGreaterThan(10);
   expect(counts['direct turn']).toBeGreaterThan(4);
 });

@@ -1,5 +1,5 @@
 /**
- * Paced calls, reads, queries, sagas and workflows at three instances, while a seed chooses what happens to them and to the
+ * Paced calls, reads, queries, transactions, sagas and workflows at three instances, while a seed chooses what happens to them and to the
  * database. The first instance is behind pgbouncer, and only the last one opens its workflow without `eager`.
  */
 import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -24,6 +24,7 @@ import {
   times,
   until,
 } from '../site.ts';
+import { ListLoad, type Performer } from './list-load.ts';
 import {
   type Cause,
   type Operation,
@@ -50,7 +51,7 @@ export interface AuditPlan {
   /** The build of another release, which the instances run at first. */
   readonly release?: string;
   /** Runs under the load, before the faults. */
-  prelude?(run: Pick<Audit, 'primary' | 'relaunch'>): Promise<void>;
+  prelude?(run: Pick<Audit, 'primary' | 'relaunch' | 'lists'>): Promise<void>;
 }
 
 const [instances, callers, pauseMsMax, orderPauseMsMax] = [3, 2, 500, 2_000];
@@ -65,6 +66,7 @@ class Audit {
   readonly histories = new Map<string, Operation[]>();
   readonly violations: string[] = [];
   readonly counts: Record<string, number> = {};
+  readonly lists = new ListLoad(sleep);
   isOver = false;
   primary: RealPostgres;
   /** As the server names it. */
@@ -180,6 +182,13 @@ class Audit {
     }
   }
 
+  /** Three begin together, so that a light load has conflicts too. */
+  async keepTransacting(random: Random): Promise<void> {
+    for (; !this.isOver; await sleep(random.below(pauseMsMax)))
+      if (!this.#isResting)
+        await times(3, () => this.lists.performOne(random, () => this.#performer(random.below(instances))));
+  }
+
   async keepOrdering(random: Random): Promise<void> {
     const fates = Object.entries(trailOfFate);
     for (let number = 0; !this.isOver; await sleep(random.below(orderPauseMsMax))) {
@@ -242,6 +251,8 @@ class Audit {
       this.#causes.set(id, { outcome: 'acknowledged', trail: final?.tokens ?? [] });
     }
     await this.#judgePages();
+    if (this.violations.length === 0)
+      this.violations.push(...(await this.lists.violations(this.#performer(0))));
     // Messages and jobs may still be on their way. A run that has already failed does not wait for them.
     const deadlineMs = performance.now() + (this.violations.length === 0 ? patient.timeoutMs : 0);
     const check = async () => wrongTrails(this.#causes, await reader.ask<Trails>('trails'));
@@ -362,6 +373,14 @@ class Audit {
     return refusals.includes(code);
   }
 
+  #performer(at: number): Performer {
+    const child = this.#children[at] as Child;
+    return {
+      hasTransactions: this.#releases[at] === undefined,
+      perform: (...given) => child.ask('perform', ...given),
+    };
+  }
+
   #any(random: Random): Child {
     return this.#children[random.below(instances)] as Child;
   }
@@ -385,7 +404,7 @@ export async function audit({
   plant,
   release,
   prelude,
-}: AuditPlan): Promise<Pick<Audit, 'violations' | 'counts' | 'version'>> {
+}: AuditPlan): Promise<Pick<Audit, 'violations' | 'counts' | 'lists' | 'version'>> {
   await using site = new Site();
   const random = seededRandom(seed);
   const first = await site.server();
@@ -402,6 +421,7 @@ export async function audit({
   const load = Promise.all([
     times(callers, (at) => run.keepCalling(random.fork(`caller ${at}`))),
     run.keepQuerying(random.fork('queries')),
+    run.keepTransacting(random.fork('transactions')),
     run.keepOrdering(random.fork('orders')),
   ]);
   const endMs = performance.now() + 1_000 * seconds;

@@ -1,6 +1,7 @@
 /**
  * An instance in a process of its own. `../child.ts` is the other side. The default export of its module is a definition.
- * That module can also export further `stateMachines`, and `openActions` for what it does with them.
+ * That module can also export further `stateMachines`, and `openActions` for what it does with them. The variable
+ * `OPTIONS` overrides options of the cluster.
  */
 import { readFileSync } from 'node:fs';
 import { Cluster } from '@quorate/cluster';
@@ -20,6 +21,7 @@ const actions = {
       stateMachines,
       log,
       startTimeoutMs: patient.timeoutMs,
+      ...JSON.parse(process.env.OPTIONS ?? '{}'),
     });
     actors = await DurableActors.open(cluster, 'account', app.default, patient);
     Object.assign(actions, await app.openActions?.(cluster, patient));
