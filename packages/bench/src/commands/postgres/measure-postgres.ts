@@ -8,14 +8,19 @@ import { measureInstances } from '../../measurement/turn.ts';
 import { withStarted, withTemporaryDirectory } from '../../platform/cleanup.ts';
 import type { OnProgress } from '../../platform/progress.ts';
 import { unhurried } from '../actors/durable/measure-durable.ts';
-import player from '../actors/durable/player.ts';
 import { type Ratio, ratioOf, takeTurns } from '../actors/durable/ratios.ts';
 import { isInstalled, loadClient } from '../peers/client-packages.ts';
 import { withPostgres } from '../peers/postgres-server.ts';
+import counter from './counter.ts';
 
 export const poolSize = 10;
 
+export const postgresOperations = ['call', 'transfer'] as const;
+export type PostgresOperation = (typeof postgresOperations)[number];
+
 export interface PostgresConditions {
+  /** Default: `call`. */
+  readonly operation?: PostgresOperation;
   readonly counters: number;
   /** The calls in flight at each instance. */
   readonly clients: readonly number[];
@@ -33,10 +38,12 @@ export interface PostgresRow extends Ratio {
 
 type Size = Readonly<Record<'instances' | 'counters', number>>;
 
-/** Many counters, of which a call raises a random one. */
+/** How one instance of the app makes each operation. A call uses only the first counter. */
+type Instance = Readonly<Record<PostgresOperation, (one: number, other: number) => Promise<unknown>>>;
+
+/** Many counters, whose sum each operation raises by one. */
 interface Counters {
-  /** For each instance of the app, how it raises a counter. */
-  readonly instances: readonly ((counter: number) => Promise<unknown>)[];
+  readonly instances: readonly Instance[];
   sum(): Promise<number>;
 }
 
@@ -78,11 +85,13 @@ async function compareCounters(
   conditions: PostgresConditions,
   onProgress: OnProgress,
 ) {
+  const { operation = 'call', counters } = conditions;
   const calls = new Map<Counters, number>();
   const load = (system: Counters, clients: number) => (durationMs: number) => {
-    const call = (add: Counters['instances'][number]): Promise<unknown> => {
+    const call = (instance: Instance): Promise<unknown> => {
       calls.set(system, (calls.get(system) ?? 0) + 1);
-      return add(randomInt(conditions.counters));
+      const one = randomInt(counters);
+      return instance[operation](one, (one + randomInt(1, counters)) % counters);
     };
     return measureInstances(system.instances, call, { clients, durationMs });
   };
@@ -102,6 +111,35 @@ async function compareCounters(
   return rows;
 }
 
+function instanceOf(pool: Pg.Pool): Instance {
+  const inTransaction = async (work: (client: Pg.PoolClient) => Promise<void>): Promise<void> => {
+    const client = await pool.connect();
+    try {
+      await client.query('BEGIN');
+      await work(client);
+      await client.query('COMMIT');
+    } finally {
+      client.release();
+    }
+  };
+  return {
+    call: (id) =>
+      inTransaction(async (client) => {
+        const { rows } = await client.query('SELECT count FROM counters WHERE id = $1 FOR UPDATE', [id]);
+        await client.query('UPDATE counters SET count = $2 WHERE id = $1', [id, rows[0].count + 1]);
+      }),
+    transfer: (from, to) =>
+      inTransaction(async (client) => {
+        // The rows are locked in order, or two transfers could deadlock.
+        for (const id of from < to ? [from, to] : [to, from])
+          await client.query('UPDATE counters SET count = count + $2 WHERE id = $1', [
+            id,
+            id === to ? 2 : -1,
+          ]);
+      }),
+  };
+}
+
 function withTransactions<T>(
   url: string,
   { instances, counters }: Size,
@@ -113,19 +151,6 @@ function withTransactions<T>(
     new Pool({ connectionString: url, max: poolSize }).on('error', () => undefined);
   const pool = newPool();
   const pools = [pool, ...Array.from({ length: instances - 1 }, newPool)];
-  const addThrough =
-    (own: Pg.Pool) =>
-    async (id: number): Promise<void> => {
-      const client = await own.connect();
-      try {
-        await client.query('BEGIN');
-        const { rows } = await client.query('SELECT count FROM counters WHERE id = $1 FOR UPDATE', [id]);
-        await client.query('UPDATE counters SET count = $2 WHERE id = $1', [id, rows[0].count + 1]);
-        await client.query('COMMIT');
-      } finally {
-        client.release();
-      }
-    };
   const ask = async (text: string): Promise<string> => (await pool.query(text)).rows[0].value;
   const sum = async (): Promise<number> => Number(await ask('SELECT sum(count) AS value FROM counters'));
   return withStarted(
@@ -135,36 +160,39 @@ function withTransactions<T>(
       await pool.query(`DROP TABLE IF EXISTS counters; CREATE TABLE counters (id int PRIMARY KEY, count int NOT NULL);
         INSERT INTO counters SELECT id, 0 FROM generate_series(0, ${counters - 1}) id; ANALYZE counters`);
       return work(
-        { instances: pools.map(addThrough), sum },
+        { instances: pools.map(instanceOf), sum },
         await ask("SELECT split_part(current_setting('server_version'), ' ', 1) AS value"),
       );
     },
   );
 }
 
-type Players = Awaited<ReturnType<typeof openPlayers>>;
+type Actors = Awaited<ReturnType<typeof openActors>>;
 
-function openPlayers(cluster: Cluster) {
-  return DurableActors.open(cluster, 'home', player, unhurried);
+function openActors(cluster: Cluster) {
+  return DurableActors.open(cluster, 'home', counter, unhurried);
 }
 
 function withActors<T>(
   postgres: PostgresOptions,
   { instances, counters }: Size,
   work: (system: Counters) => Promise<T>,
-  started: readonly Players[] = [],
+  started: readonly Actors[] = [],
 ): Promise<T> {
-  const stateMachines = { home: new URL('../actors/durable/player.js', import.meta.url) };
+  const stateMachines = { home: new URL('./counter.js', import.meta.url) };
   return withStarted(
     Cluster.start({ storage: { postgres }, stateMachines }),
     (cluster) => cluster.stop(),
     async (cluster) => {
-      const last = await openPlayers(cluster);
+      const last = await openActors(cluster);
       const all = [...started, last];
       if (all.length < instances) return withActors(postgres, { instances, counters }, work, all);
       await Promise.all(Array.from({ length: counters }, (_, id) => last.at(String(id), unhurried).add()));
       return work({
-        instances: all.map((players) => (id) => players.at(String(id), unhurried).add()),
+        instances: all.map((actors) => ({
+          call: (id) => actors.at(String(id), unhurried).add(),
+          transfer: (from, to) => actors.transact([String(from), String(to)], unhurried).transfer(),
+        })),
         async sum() {
           let sum = -counters;
           for await (const { state } of last.list('', unhurried)) sum += state.count;
