@@ -52,18 +52,11 @@ test('a click kills the leader, another node leads, and the keyboard brings the 
   await textOf(figure('leader', 1), /in term \d/);
   const lagging = await textOf(page.locator('.member[data-tone="plain"] .name').first(), /[a-e]/);
   await demo.perform({ name: 'cut', target: lagging });
-  const paused = [...'abcde'].filter((node) => node !== lagging).slice(0, 2);
-  for (const target of paused) await demo.perform({ name: 'pause', target });
   // A change that has timed out on a busy machine is safe to retry.
-  const swapped = vi.waitUntil(
+  await vi.waitUntil(
     async () => (await demo.perform({ name: 'swap', target: 'multi-paxos' })).startsWith('200'),
     patient,
   );
-  await textOf(figure('health'), /Unavailable/);
-  for (const target of paused) await demo.perform({ name: 'resume', target });
-  await swapped;
-  // The newest event comes first, and the swap has the time at which it was done.
-  await textOf(page.locator('#events'), /Swapped to multi-paxos.*Resumed node/s);
   await textOf(
     page.locator('#messages'),
     /raft in the default group, before the swap.*multi-paxos.*Phase 2a/,

@@ -1,16 +1,16 @@
 /** Connects the parts of the console, and samples the cluster until it is told to end. */
 import type { Cluster } from '@quorate/cluster';
 import { observerOf } from '@quorate/cluster/monitoring/observer';
-import { optionInvalid } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { shortened } from '../../short-text.ts';
-import type { Action, Member, Overview, Sample } from '../page/messages.ts';
+import type { Member, Overview, Sample } from '../page/messages.ts';
 import { type Actions, changesOf } from './changes.ts';
 import type { Feed } from './feed.ts';
 import { GroupList } from './groups.ts';
 import { currentHealth, unknownHealth } from './health.ts';
-import { errorLine, listen } from './http.ts';
+import { listen } from './http.ts';
 import { listersOf } from './listers.ts';
+import { performer } from './performer.ts';
 import { type Measured, Sampler } from './sampler.ts';
 
 export interface Serving {
@@ -93,7 +93,9 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
     {
       subscribe: (listener) => feed.subscribe(listener),
       listers: listersOf(cluster, groups, canWrite),
-      perform: canWrite ? performer(subject) : undefined,
+      perform: canWrite
+        ? performer({ ...changesOf(cluster), ...subject.actions }, subject.faults ?? {}, feed)
+        : undefined,
     },
     port,
   );
@@ -101,27 +103,4 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
   onListening(server.url);
   await Promise.all([repeat(sample, sampleEveryMs), repeat(check, checkEveryMs)]);
   cluster.stopped.throwIfAborted();
-}
-
-/** Every page shows the outcome of an action among the events. */
-function performer({
-  cluster,
-  feed,
-  actions: own,
-  faults = {},
-}: Subject): (action: Action) => Promise<string> {
-  const actions = { ...changesOf(cluster), ...own, ...faults };
-  return async ({ name, target = '', value = '' }) => {
-    const perform = Object.hasOwn(actions, name) ? actions[name] : undefined;
-    if (perform === undefined) throw optionInvalid('name', name, Object.keys(actions).join(', '));
-    const startMs = Date.now();
-    try {
-      const outcome = await perform(target, value);
-      feed.note('info', 'action', outcome, Object.hasOwn(faults, name) ? startMs : Date.now());
-      return outcome;
-    } catch (error) {
-      feed.note('warn', 'action', `${name} ${target} failed: ${errorLine(error)}`);
-      throw error;
-    }
-  };
 }
