@@ -52,7 +52,7 @@ function renderFigures(
   const log = members.find(({ name }) => name === leader)?.log;
   const reach = isOnStore ? 'as the console finds it' : `${answering} of ${members.length} nodes answer`;
   if (isLive) figure('health', label, reach, tone);
-  else figure('health', 'Unknown', 'the console does not answer', 'warn');
+  else figure('health', 'Unknown', 'no recent update', 'warn');
   figure('store', algorithm, 'holds the data of all instances');
   figure(
     'leader',
