@@ -19,7 +19,7 @@ test.each([
   [{ version: 1 }, ['atMs: 5 is', 'delayMs: 5 is', 'runAt: this Date is']],
 ])('an actor with %j gets its messages', async (version, texts) => {
   const definition = defineDurableActor({
-    ...version,
+    ...(version as Record<never, never>),
     state: {},
     tasks: { mail: new URL('file:///mail.js') },
     timers: { ring: () => undefined },
