@@ -23,9 +23,7 @@ export async function runCall(call: Call, app: Opened): Promise<unknown> {
   try {
     args = await argumentsOf(call, app);
   } catch (error) {
-    // These come from `allow`, from a run that has been removed, and from `withArgs`.
-    if (key === undefined || !(error instanceof Problem && [403, 404, 422].includes(error.status)))
-      throw error;
+    if (key === undefined || !mayRefuseOnlyRepetition(error)) throw error;
     const isInDoubt = arrival.hasTwin() || (await target.hasKey(id, key, method).catch(() => true));
     throw isInDoubt ? error.inDoubt() : error;
   }
@@ -39,6 +37,13 @@ export async function runCall(call: Call, app: Opened): Promise<unknown> {
     const problem = problemOfRejection(error, kind.rejections) ?? problemOfCall(error);
     throw isRepeated && problem instanceof Problem && problem.status === 409 ? problem.inDoubt() : problem;
   }
+}
+
+/** These come from `allow`, from a run that has been removed, and from `withArgs` and the ids that it has returned. */
+function mayRefuseOnlyRepetition(error: unknown): error is Problem {
+  return (
+    error instanceof Problem && ([403, 404, 422].includes(error.status) || error.code === 'ERR_VALUE_INVALID')
+  );
 }
 
 async function argumentsOf(call: Call, app: Opened): Promise<unknown[]> {

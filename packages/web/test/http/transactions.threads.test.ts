@@ -4,7 +4,7 @@ import { Cluster } from '@quorate/cluster';
 import { defineRejection } from '@quorate/core';
 import { connect } from '@quorate/web/browser';
 import { expose, withArgs } from '@quorate/web/http';
-import { afterAll, expect, expectTypeOf, test } from 'vitest';
+import { afterAll, expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import {
   centsOf,
@@ -27,26 +27,32 @@ const Overdrawn = defineRejection('OVERDRAWN');
 const frozen = new Set(['frozen']);
 const asked: [id: string, method: string, isFirst: boolean][] = [];
 const errors: unknown[] = [];
+/** The further ids of `close`, which the server chooses. */
+const heirs: string[] = [];
+let whileAsking = (_id: string): unknown => undefined;
 
 const api = expose(app, {
   ...common,
   onError: (error) => errors.push(error),
   actors: {
     wallets: {
-      allow({ caller, id, method, isFirst }) {
+      async allow({ caller, id, method, isFirst }) {
         asked.push([id, method, isFirst]);
+        await whileAsking(id);
         return isFirst ? id.startsWith(caller.id) : !frozen.has(id);
       },
       methods: { add: z.int() },
       transactions: {
         transfer: withArgs(z.object({ to: z.string(), cents: z.int() }), ({ to, cents }) => [[to], cents]),
         balances: withArgs(z.any(), (ids) => [ids]),
+        close: withArgs(true, () => [heirs]),
       },
       rejections: [Overdrawn],
+      view: ({ state }) => state.cents,
     },
   },
 });
-const { post } = callerOf(api.fetch);
+const { get, post, watch } = callerOf(api.fetch);
 const key = (value: string) => ({ 'idempotency-key': value });
 
 test('allow is asked about every id, and one refusal stops the transaction', async () => {
@@ -76,7 +82,7 @@ test('invalid ids are the fault of the caller, and an unlisted transaction does 
   for (const ids of [['ada2'], ['b', 'b'], [''], ['.'], ['\ufeffb'], [5], [['b']], many])
     expect(await post('wallets/ada2/balances', ids)).toMatchObject(problem(400, 'ERR_VALUE_INVALID'));
   expect(await post('wallets/ada2/balances', many.slice(1))).toEqual([200, Array(32).fill(0)]);
-  for (const name of ['close', 'quorate.transact:transfer'])
+  for (const name of ['signUp', 'quorate.transact:transfer'])
     expect(await post(`wallets/ada2/${name}`, ['ada2', 'b'])).toMatchObject(problem(404, 'ERR_NOT_FOUND'));
   expect(errors).toEqual([]);
   expect(await post('wallets/ada2/balances', 'bob')).toMatchObject(problem(500, 'ERR_COMMAND_FAILED'));
@@ -92,6 +98,58 @@ test('a key counts once, and a later refusal says whether it was used', async ()
   expect(await pay('bob3', 'first')).toMatchObject([403, { mayHaveTakenEffect: true }]);
   expect((await pay('bob3', 'second'))[1]).not.toHaveProperty('mayHaveTakenEffect');
   expect(await centsOf(wallets, 'ada3', 'bob3', 'cy3', '.')).toEqual([9, 1, undefined, undefined]);
+});
+
+test('a repetition gets the stored result only while every id is allowed, and only for its own caller', async () => {
+  await wallets.at('bob5', patient).add(4_711);
+  const look = (ids: string[], user = 'ada') => post('wallets/ada5/balances', ids, { ...key('look'), user });
+  expect(await look(['bob5'])).toEqual([200, [0, 4_711]]);
+  await wallets.at('bob5', patient).add(1);
+  expect(await look(['bob5'], 'ad')).toEqual([200, [0, 4_712]]);
+  frozen.add('bob5');
+  const answers = [await look(['bob5']), await look([]), await look(['cy5'])];
+  const conflict = problem(422, 'ERR_CONFLICT');
+  expect(answers).toMatchObject([problem(403, 'ERR_NOT_ALLOWED'), conflict, conflict]);
+  expect(JSON.stringify(answers)).not.toMatch(/4711|bob5/);
+  frozen.delete('bob5');
+  expect(await look(['bob5'])).toEqual([200, [0, 4_711]]);
+});
+
+test('a repetition for which withArgs picks other ids has no effect, and does not deny the first one', async () => {
+  await wallets.at('ada6', patient).add(10);
+  const closeFor = (heir: string, used = 'close') => {
+    heirs.splice(0, heirs.length, heir);
+    return post('wallets/ada6/close', undefined, key(used));
+  };
+  expect(await closeFor('bob6')).toEqual([200, null]);
+  await wallets.at('ada6', patient).add(5);
+  expect(await closeFor('cy6')).toMatchObject(problem(422, 'ERR_CONFLICT'));
+  expect(await closeFor('frozen')).toMatchObject([403, { mayHaveTakenEffect: true }]);
+  expect(await closeFor('ada6')).toMatchObject([400, { mayHaveTakenEffect: true }]);
+  expect((await closeFor('ada6', 'unused'))[1]).not.toHaveProperty('mayHaveTakenEffect');
+  expect(await centsOf(wallets, 'ada6', 'bob6', 'cy6', 'frozen')).toEqual([5, 10, undefined, undefined]);
+});
+
+test('the transaction gets the ids that allow has seen, even if the app changes its array meanwhile', async () => {
+  await wallets.at('ada7', patient).add(10);
+  heirs.splice(0, heirs.length, 'bob7');
+  whileAsking = (id) => id === 'bob7' && heirs.fill('frozen');
+  onTestFinished(() => {
+    whileAsking = () => undefined;
+  });
+  expect(await post('wallets/ada7/close')).toEqual([200, null]);
+  expect(await centsOf(wallets, 'bob7', 'frozen')).toEqual([10, undefined]);
+});
+
+test('the right to pay an actor gives no view of it, and a watcher sees its own side of a transfer', async () => {
+  await wallets.at('ada8', patient).add(10);
+  const own = await watch(['wallets/ada8']);
+  expect(await own.next()).toMatchObject({ view: 10 });
+  await post('wallets/ada8/transfer', { to: 'bob8', cents: 3 });
+  expect(await own.next()).toMatchObject({ view: 7 });
+  expect(await get('wallets/bob8')).toMatchObject(problem(403, 'ERR_NOT_ALLOWED'));
+  expect(await (await watch(['wallets/bob8'])).next()).toMatchObject({ problem: { status: 403 } });
+  expect(await get('wallets/bob8', { user: 'bob' })).toEqual([200, 3]);
 });
 
 test('the client calls a transaction as a method of its first actor', async () => {
