@@ -1,16 +1,9 @@
-import type { DurableActorDefinition, DurableActors, Workflows } from 'quorate/services';
-import type project from './actors/project.ts';
+import type { GroupSource } from 'quorate';
+import { DurableActors, type Workflows } from 'quorate/services';
+import project from './actors/project.ts';
 
-export type Projects =
-  typeof project extends DurableActorDefinition<
-    infer State,
-    infer Methods,
-    unknown,
-    unknown,
-    infer Transactions
-  >
-    ? DurableActors<State, Methods, unknown, unknown, Transactions>
-    : never;
+export const openProjects = (cluster: GroupSource) => DurableActors.open(cluster, 'project', project);
+type Projects = Awaited<ReturnType<typeof openProjects>>;
 
 export async function createProject(projects: Projects, tenant: string, name: string): Promise<void> {
   await projects.transact([`${tenant}/${name}`, `${tenant}/`]).create();
@@ -19,15 +12,23 @@ export async function createProject(projects: Projects, tenant: string, name: st
 export async function deleteTenant(projects: Projects, imports: Workflows<string>, tenant: string) {
   const prefix = `${tenant}/`;
   await projects.at(prefix).delete();
+  await removeRuns(imports, prefix);
   for await (const { id } of projects.list(prefix)) await projects.at(id).delete();
+  while ((await removeRuns(imports, prefix)) > 0);
+}
 
-  for (let hasRuns = true; hasRuns; ) {
-    hasRuns = false;
-    for await (const { id } of imports.list(prefix)) {
-      hasRuns = true;
-      await imports.at(id).cancel();
-      for await (const run of imports.watch(id)) if (run === undefined || run.endedAtMs !== undefined) break;
-      await imports.at(id).remove();
-    }
+async function removeRuns(runs: Workflows<string>, prefix: string): Promise<number> {
+  const ids: string[] = [];
+  for await (const { id } of runs.list(prefix)) {
+    await runs.at(id).cancel();
+    ids.push(id);
   }
+  for (const id of ids) {
+    for await (const run of runs.watch(id, { timeoutMs: 60_000 })) {
+      if (run?.undoErrors?.length) throw new Error(`An undo of the run ${id} has failed.`);
+      if (run === undefined || run.endedAtMs !== undefined) break;
+    }
+    await runs.at(id).remove();
+  }
+  return ids.length;
 }

@@ -1,5 +1,7 @@
 // @module-tag slow
-/** Runs the programs of docs/guides/transactions.md in virtual time. */
+/** Runs the programs of docs/guides/transactions.md, in virtual time except for the one that serves HTTP. */
+import { Cluster } from 'quorate';
+import { connect } from 'quorate/browser';
 import { expose, withArgs } from 'quorate/http';
 import {
   DurableActors,
@@ -18,9 +20,11 @@ import { z } from 'zod';
 import account, { NoAccount, Overdrawn } from './actors/account.ts';
 import calendar, { Changed } from './actors/calendar.ts';
 import directory from './actors/directory.ts';
+import invoice from './actors/invoice.ts';
+import order from './actors/order.ts';
 import project, { Gone } from './actors/project.ts';
 import seat, { Released, Taken } from './actors/seat.ts';
-import { createProject, deleteTenant } from './tenants.ts';
+import { createProject, deleteTenant, openProjects } from './tenants.ts';
 
 const simulate = (
   actors: ClusterSimulationOptions['stateMachines'],
@@ -55,23 +59,48 @@ test('a transfer changes both accounts once, or neither', () =>
     );
     expect(await accounts.transact(['ada', 'typo']).transfer(1).catch(NoAccount.from)).toHaveProperty('code');
     expect(await accounts.get('bob')).toMatchObject({ cents: 500 });
+  }));
 
-    const Payment = z.object({ to: z.string(), cents: z.int().positive() });
-    const api = expose(
-      { actors: { account: accounts } },
-      {
-        path: '/api',
-        identify: () => ({ id: 'ada' }),
-        actors: {
-          account: {
-            allow: ({ caller, id, isFirst }) => !isFirst || id === caller.id,
-            transactions: { transfer: withArgs(Payment, ({ to, cents }) => [[to], cents]) },
-            rejections: [NoAccount, Overdrawn],
-          },
+test('a page pays anybody, but only from the account of its user, and never a negative amount', async () => {
+  const stateMachines = { account: new URL('../dist/transactions/actors/account.js', import.meta.url) };
+  await using cluster = await Cluster.start({ nodes: 1, storage: 'memory', stateMachines });
+  const accounts = await DurableActors.open(cluster, 'account', account);
+  for (const id of ['ada', 'bob']) await accounts.at(id).open();
+  await accounts.at('ada').add(800);
+  const Payment = z.object({ to: z.string(), cents: z.int().positive() });
+  const api = expose(
+    { actors: { account: accounts } },
+    {
+      path: '/api',
+      identify: () => ({ id: 'ada' }),
+      actors: {
+        account: {
+          allow: ({ caller, id, method, isFirst }) => (isFirst ? id === caller.id : method === 'transfer'),
+          transactions: { transfer: withArgs(Payment, ({ to, cents }) => [[to], cents]) },
+          rejections: [NoAccount, Overdrawn],
         },
       },
-    );
-    expect(api.fetch).toBeTypeOf('function');
+    },
+  );
+  const client = connect<typeof api>('http://app.test/api', { fetch: api.fetch });
+
+  const left = await client.account.at('ada').transfer({ to: 'bob', cents: 500 });
+
+  expect(left).toBe(300);
+  const pay = (from: string, to: string, cents: number) => client.account.at(from).transfer({ to, cents });
+  await expect(pay('bob', 'ada', 1)).rejects.toMatchObject({ status: 403 });
+  await expect(pay('ada', 'bob', -1)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  await expect(pay('ada', 'bob', 301)).rejects.toMatchObject({ code: 'OVERDRAWN' });
+  expect(await accounts.get('bob')).toMatchObject({ cents: 500 });
+});
+
+test('an order has its invoice a moment later', () =>
+  simulate({ order, invoice }, async (cluster) => {
+    const orders = await DurableActors.open(cluster, 'order', order);
+    const invoices = await DurableActors.open(cluster, 'invoice', invoice);
+    await orders.at('order-17').place(1_200);
+    await cluster.sleep(5_000);
+    expect(await invoices.get('order-17')).toEqual({ cents: 1_200 });
   }));
 
 test('two bookings are swapped between two calendars, or within one', () =>
@@ -154,6 +183,8 @@ test('an address belongs to one user, and a change from a stale one is refused',
 
 const task = new URL('./touch.ts', import.meta.url);
 
+const ticks = 50;
+
 /** It keeps sending messages to a project, and enqueuing jobs that create and change others. */
 const sender = defineDurableActor({
   state: { count: 0 },
@@ -162,7 +193,7 @@ const sender = defineDurableActor({
     tick({ id, state, nowMs, setTimer, send, enqueue }) {
       send<typeof project>('project', `${id}/first`).hear('message');
       enqueue('task', [id, `job ${++state.count}`], { retries: 0 });
-      if (state.count < 60) setTimer('tick', nowMs + 50);
+      if (state.count < ticks) setTimer('tick', nowMs + 100);
     },
   },
   methods: { begin: ({ setTimer }) => setTimer('tick', 0) },
@@ -170,8 +201,9 @@ const sender = defineDurableActor({
 
 test('a deleted tenant leaves nothing, although runs, jobs and messages were in flight', () =>
   simulate({ project, sender, imports: workflowActor }, async (cluster) => {
-    const projects = await DurableActors.open(cluster, 'project', project);
-    const refused: string[] = [];
+    const projects = await openProjects(cluster);
+    const refused = new Set<string>();
+    const undone: string[] = [];
     const touch = async (tenant: string, name: string, cause: string) => {
       await cluster.sleep(40);
       try {
@@ -179,7 +211,7 @@ test('a deleted tenant leaves nothing, although runs, jobs and messages were in 
         await projects.at(`${tenant}/${name}`).write(cause);
       } catch (error) {
         if (!Gone.from(error)) throw error;
-        refused.push(cause);
+        refused.add(cause);
       }
     };
     const modules = {
@@ -188,12 +220,26 @@ test('a deleted tenant leaves nothing, although runs, jobs and messages were in 
     const jobs = await Jobs.open(cluster, { threads: false, modules });
     const senders = await DurableActors.open(cluster, 'sender', sender, { jobs });
     const importing = defineWorkflow({
-      steps: { add: (_, tenant: string, name: string) => touch(tenant, name, 'run') },
-      async run({ id, steps }, tenant: string) {
-        for (let at = 0; at < 30; at++) await steps.add(tenant, `${id.at(-1)} ${at}`);
+      steps: {
+        begin: {
+          run: (_, _tenant: string, _id: string) => undefined,
+          // It needs a project, and starts a run that the first pass has not listed.
+          async undo(_, tenant: string, id: string) {
+            await projects.at(`${tenant}/first`).write('undo');
+            undone.push(id);
+            await imports.at(`${id} again`).start('');
+          },
+        },
+        add: (_, tenant: string, name: string) => touch(tenant, name, 'run'),
+      },
+      async run({ id, steps, waitFor }, tenant: string) {
+        if (tenant === '') return await waitFor('never');
+        await steps.begin(tenant, id);
+        for (let at = 0; at < 20; at++) await steps.add(tenant, `${id.at(-1)} ${at}`);
+        return undefined;
       },
     });
-    const imports = await Workflows.open(cluster, 'imports', importing);
+    const imports: Workflows<string> = await Workflows.open(cluster, 'imports', importing);
     for (const tenant of ['acme', 'acme2']) {
       await projects.at(`${tenant}/`).openTenant();
       await createProject(projects, tenant, 'first');
@@ -204,9 +250,43 @@ test('a deleted tenant leaves nothing, although runs, jobs and messages were in 
     expect((await projects.get('acme/first'))?.notes).toContain('message');
 
     await deleteTenant(projects, imports, 'acme');
-    expect((await senders.get('acme'))?.count, 'messages are still being sent').toBeLessThan(60);
-    await cluster.sleep(20_000);
-    expect(new Set(refused)).toEqual(new Set(['job', 'run']));
+    expect((await senders.get('acme'))?.count, 'messages are still being sent').toBeLessThan(ticks);
+    await cluster.sleep(8_000);
     expect([await idsOf(projects.list('acme/')), await idsOf(imports.list('acme/'))]).toEqual([[], []]);
-    expect(await idsOf(projects.list('acme2/'))).toHaveLength(2 + 60 + 2 * 30);
+    expect(refused).toEqual(new Set(['job', 'run']));
+    expect(undone.sort()).toEqual(['acme/a', 'acme/b']);
+    expect((await projects.pending('acme/first')).messages).toEqual([]);
+    expect(await idsOf(projects.list('acme2/'))).toHaveLength(2 + ticks + 2 * 20);
+  }));
+
+test('the deletion of a tenant stops at an undo that hangs or fails, and can be repeated', () =>
+  simulate({ project, imports: workflowActor }, async (cluster) => {
+    const projects = await openProjects(cluster);
+    const charging = defineWorkflow({
+      steps: {
+        charge: {
+          run: () => undefined,
+          async undo() {
+            await cluster.sleep(70_000);
+            throw new NonRetryableError('The bank has refused.');
+          },
+        },
+      },
+      async run({ steps, waitFor }, _tenant: string) {
+        await steps.charge();
+        await waitFor('never');
+      },
+    });
+    const imports = await Workflows.open(cluster, 'imports', charging);
+    await projects.at('acme/').openTenant();
+    await createProject(projects, 'acme', 'first');
+    await imports.at('acme/a').start('acme');
+    await cluster.sleep(1_000);
+
+    await expect(deleteTenant(projects, imports, 'acme')).rejects.toMatchObject({ code: 'ERR_ASK_TIMEOUT' });
+    await expect(deleteTenant(projects, imports, 'acme')).rejects.toThrow('An undo of the run acme/a');
+    expect(await idsOf(projects.list())).toEqual(['acme/first']);
+    await imports.at('acme/a').remove();
+    await deleteTenant(projects, imports, 'acme');
+    expect(await idsOf(projects.list())).toEqual([]);
   }));
