@@ -1,6 +1,6 @@
 /** The options of an actor system and their checks. */
 import { checkName } from '../actor/address.ts';
-import type { NodeRuntime } from '../actor/node-runtime.ts';
+import type { LocalNode } from '../actor/local-node.ts';
 import { restartOptionNames } from '../actor/spawn-options.ts';
 import { checkRestartPolicy, type RestartPolicy } from '../actor/supervision.ts';
 import type { NodeLimits } from '../actor/turn-queue.ts';
@@ -15,10 +15,10 @@ export interface ActorSystemOptions {
   /** The name of the app's own node, which runs in the app's thread. Default: `app`. */
   readonly localNode?: string;
   /**
-   * @internal An existing runtime to use as the app's own node, instead of `localNode`. Its actors outlive the system: `stop` does
-   * not stop it, and the system emits no events about it. Its `isStandalone` applies to all nodes.
+   * The `local` of another system, to use as the app's own node instead of `localNode`. Its actors outlive this system:
+   * `stop` does not stop it, and this system emits no events about it.
    */
-  readonly local?: NodeRuntime;
+  readonly local?: LocalNode;
   /** The seed for the actors' random numbers and for link faults. Default: random. */
   readonly seed?: number;
   /**

@@ -38,9 +38,9 @@ export class SystemReports {
   readonly #restartWarnings: ProcessWarnings | undefined;
   readonly #lossWarnings: ProcessWarnings;
 
-  constructor({ log, local }: Pick<ActorSystemOptions, 'log' | 'local'>, clock: Clock) {
+  constructor(log: ActorSystemOptions['log'], isStandalone: boolean, clock: Clock) {
     const structured = log && fieldsFirstLog(log);
-    this.#isStandalone = local?.isStandalone ?? true;
+    this.#isStandalone = isStandalone;
     this.#takesText = log !== undefined && structured === undefined;
     this.#warnings = log === undefined ? new ProcessWarnings(clock) : undefined;
     this.#restartWarnings = log === undefined ? new ProcessWarnings(clock) : undefined;

@@ -76,12 +76,14 @@ export class ActorSystem {
     const seed = options.seed ?? platform.randomSeed();
     const { heapMiB, stopTimeoutMs = stopTimeoutMsDefault } = options;
     const node = (options.localNode ?? 'app') as NodeId;
-    this.#ownsLocal = options.local === undefined;
-    this.#reports = new SystemReports(options, platform.clock);
+    // Every `LocalNode` is a runtime, of which the interface shows only a part.
+    const given = options.local as NodeRuntime | undefined;
+    this.#ownsLocal = given === undefined;
+    this.#reports = new SystemReports(options.log, given?.isStandalone ?? true, platform.clock);
     const limits = { ...options.limits };
     this.#placements = new Placements(platform.clock, () => this.#pools.refresh());
     this.runtime =
-      options.local ??
+      given ??
       new NodeRuntime({
         node,
         clock: platform.clock,
