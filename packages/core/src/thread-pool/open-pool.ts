@@ -37,7 +37,7 @@ export async function openPool(moduleUrl: string, options: ThreadPoolOptions): P
   const argument = copyOfArgument(settings.argument);
   const platform: ThreadPlatform = Reflect.get(options, platformKey) ?? backgroundThreads('never');
   const { clock } = platform;
-  const reports = new SystemReports(settings, clock);
+  const reports = new SystemReports(settings.log, true, clock);
   const heapWarning = heapMiB === undefined ? undefined : heapLimitWarning(heapMiB);
   if (heapWarning !== undefined) reports.warn(heapWarning);
   const local = new NodeRuntime({
