@@ -158,4 +158,12 @@ test('live counts follow the commits of all instances without a scan, and count 
   ranks.set('wordy', 99);
   const unlisted = await scansOf(() => store(other, { wordy: { owner: 'cy', rank: 99, tags } }));
   expect(unlisted, 'a commit has too many moves to list them').toBeGreaterThanOrEqual(starts.length);
+  const afterRetirement = await scansOf(async () => {
+    await server.sql(`INSERT INTO quorate.actor_commits (home, writer, number, retired)
+      SELECT home, 'came and went', 1, now() FROM quorate.actor_writers LIMIT 1`);
+    await write(other, [['last', 99]]);
+  });
+  expect(afterRetirement, 'the commits of a retired writer are unknown').toBeGreaterThanOrEqual(
+    starts.length,
+  );
 }, 120_000);
