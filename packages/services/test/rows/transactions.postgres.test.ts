@@ -86,9 +86,7 @@ describe('on rows', { timeout: 180_000 }, () => {
     for (const backup of ofRows) {
       const storage = { directory: `${backup} restored` };
       await Cluster.restore(backup, storage);
-      onDisk = site.own(
-        await Cluster.start({ nodes: 1, storage, stateMachines, startTimeoutMs: patient.timeoutMs }),
-      );
+      onDisk = site.own(await Cluster.start({ storage, stateMachines, startTimeoutMs: patient.timeoutMs }));
       await expectWhole(await openWallets(onDisk));
     }
     if (onDisk === undefined) return expect.unreachable();

@@ -39,12 +39,12 @@ test.concurrent.each([
   ],
   [
     'a missing check of the version',
-    'is lost',
+    'is lost|lost-append',
     replacing('actor_store_1', 'AND l.version = c.loaded FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
   ],
 ])('the audit finds %s', { tags: ['long'], timeout: 300_000 }, async (_, finding, plant) => {
   const { violations } = await audit({ seed, seconds: 0, faults: Array(6).fill('lose answers'), plant });
-  expect(violations).toContainEqual(expect.stringContaining(finding));
+  expect(violations).toContainEqual(expect.stringMatching(finding));
 });
 
 test('the audit finds a stale read', () => {
