@@ -7,7 +7,7 @@ import { holderOf } from '../../../src/actors/transactions.ts';
 import { checkName } from '../../../src/format/limits.ts';
 import type { StoredValue } from '../../../src/format/value.ts';
 import { defineDurableActor } from '../../../src/index.ts';
-import { call, Log, transaction } from '../log.ts';
+import { call, type Entry, Log, transaction } from '../log.ts';
 import wallet from './wallet.mjs';
 
 function rivals(): Log {
@@ -30,12 +30,28 @@ test('links that share an actor merge, and a conflict voids only its own', () =>
   const pay = (...ids: string[]) => transaction(ids, 'transfer', 1);
   const entry = log.prepare(0, pay('a', 'b'), pay('d', 'e'), pay('b', 'c'), call('f', 'add', 1));
   expect(decodeEffects(entry.effects)[4]?.map((link) => link.toSorted())).toEqual([
-    [0, 1, 4],
-    [2, 3],
+    [1, 2, 5],
+    [3, 4],
   ]);
   log.apply(log.prepare(1, call('c', 'add', 5)));
   expect(log.apply(entry).map((one) => one === runAgain)).toEqual([true, false, true, false]);
   expect(centsIn(log, ...'abcdef')).toEqual([10, 10, 5, 9, 1, 1]);
+});
+
+test('once a link has lost twice, the transactions of other proposers wait for its turn', () => {
+  const log = rivals();
+  const pay = (proposer: number, ...ids: string[]) => log.prepare(proposer, transaction(ids, 'shift', 0));
+  const counts = (entry: Entry) => log.apply(entry)[0] !== runAgain;
+  for (const other of ['c', 'd']) {
+    expect(counts(pay(1, 'x', 'y'))).toBe(true);
+    const losing = pay(0, 'a', other);
+    log.apply(log.prepare(1, call(other, 'add', 1)));
+    expect(counts(losing)).toBe(false);
+  }
+  expect(counts(pay(1, 'x', 'y'))).toBe(false);
+  expect(counts(log.prepare(1, call('x', 'touch'))), 'calls go on').toBe(true);
+  for (const other of ['c', 'd']) expect(counts(pay(0, 'a', other))).toBe(true);
+  expect(counts(pay(1, 'x', 'y'))).toBe(true);
 });
 
 test('a rejection that rests on an outdated actor is neither reported nor kept', () => {
