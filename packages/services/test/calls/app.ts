@@ -77,6 +77,11 @@ export const box = defineDurableActor({
       throw new Error('not allowed');
     },
   },
+  transactions: {
+    keepInAll(boxes, value: Value) {
+      for (const one of boxes) this.keep(one, value);
+    },
+  },
 });
 
 export const flow = defineWorkflow({
