@@ -5,9 +5,10 @@
 
 import type { CallOptions } from '@quorate/consensus';
 import { cleanUp } from '@quorate/consensus/client/cleanup';
-import { type Clock, CodedError } from '@quorate/core';
+import { CodedError } from '@quorate/core';
 import { whenAborted } from '@quorate/core/internal';
 import type { Call } from '../client/call.ts';
+import { PlainReads } from '../client/plain-reads.ts';
 import type { ServiceGroup } from '../client/service-group.ts';
 import type { Shards } from '../shard/shards.ts';
 import type { Lease } from './lease.ts';
@@ -37,7 +38,7 @@ export function heldLease(shards: Shards, id: number): HeldLease {
 export class HeldLease implements Lease {
   readonly id: number;
   readonly ttlMs: number;
-  readonly #clock: Clock;
+  readonly #root: ServiceGroup;
   readonly #own: OwnLeases;
   readonly #first: LeaseKeeper;
   readonly #keepers: LeaseKeeper[];
@@ -46,7 +47,7 @@ export class HeldLease implements Lease {
   constructor(shards: Shards, own: OwnLeases, first: LeaseKeeper, ttlMs: number) {
     this.id = first.id;
     this.ttlMs = ttlMs;
-    this.#clock = shards.root.clock;
+    this.#root = shards.root;
     this.#own = own;
     this.#first = first;
     this.#keepers = [first];
@@ -62,9 +63,11 @@ export class HeldLease implements Lease {
   }
 
   async revoke(options: CallOptions = {}): Promise<void> {
-    await cleanUp(this.#clock, options, (own) =>
+    const write = cleanUp(this.#root.clock, options, (own) =>
       Promise.all(this.#keepers.map((keeper) => keeper.revoke(own))),
     );
+    // It deletes its keys, and only the shards know which those are.
+    await (PlainReads.of(this.#root)?.clearing('', write) ?? write);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

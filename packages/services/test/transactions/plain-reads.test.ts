@@ -52,6 +52,28 @@ const cases: [name: string, key: string, runs: number, work: Work][] = [
   ['its own put beside the read', 'k/b', 1, (kv) => Promise.all([kv.put('k/b', 5), kv.get('k/b')])],
   ['its own increment', 'k/a', 1, (kv) => take(kv.list('k/')).then(() => kv.increment('k/a'))],
   ['its own delete', 'k/b', 1, (kv) => kv.get('k/b').then(() => kv.delete('k/b'))],
+  ['its own deletePrefix', 'k/b', 1, (kv) => take(kv.list('k/')).then(() => kv.deletePrefix('k/'))],
+  ['its deletePrefix of other keys', 'k/b', 2, (kv) => kv.get('k/b').then(() => kv.deletePrefix('k/d'))],
+  ['a read after its deletePrefix', 'k/b', 2, (kv) => kv.deletePrefix('k/').then(() => kv.get('k/b'))],
+  [
+    'its own revocation of a lease',
+    'k/b',
+    1,
+    async (kv) => {
+      await using lease = await kv.lease();
+      await kv.put('k/b', 5, { lease });
+      await kv.get('k/b');
+    },
+  ],
+  ['a read of an inner transaction', 'k/b', 2, (kv) => kv.transact((t) => t.get('k/b'))],
+  ['a get in an inner transaction', 'k/b', 2, (kv) => kv.transact(() => kv.get('k/b'))],
+  ['a list in an inner transaction', 'k/a', 2, (kv) => kv.transact(() => take(kv.list('k/')))],
+  [
+    'a put in an inner transaction',
+    'k/b',
+    1,
+    (kv) => kv.get('k/b').then(() => kv.transact(() => kv.put('k/b', 5))),
+  ],
   ['its own transaction', 'k/b', 1, (kv) => kv.get('k/b').then(() => kv.transact((t) => t.put('k/b', 5)))],
 ];
 

@@ -5,9 +5,9 @@
  * Only the function's own calls count. Otherwise a page that polls a key would make an unrelated transaction fail.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { KeyEntry } from '../client/entry.ts';
-import { isInRange, type KeyRange, partOf } from '../client/key-range.ts';
-import type { ServiceGroup } from '../client/service-group.ts';
+import type { KeyEntry } from './entry.ts';
+import { isInRange, type KeyRange, partOf } from './key-range.ts';
+import type { ServiceGroup } from './service-group.ts';
 
 const enclosing = new AsyncLocalStorage<PlainReads>();
 let running = 0;
@@ -20,11 +20,15 @@ interface Listed {
 
 export class PlainReads {
   readonly #root: ServiceGroup;
+  /** Those of the function that has begun this transaction. For it, all of this one's calls are made through `kv`. */
+  outer: PlainReads | undefined;
   /** The first revision that the function has seen of each key, which is 0 for an absent one. */
   #revisions: Map<string, number> | undefined;
   #listed: Listed[] | undefined;
   /** When each key was last withdrawn. The time is the number of withdrawals so far. */
   #withdrawnAt: Map<string, number> | undefined;
+  /** The same for the prefixes that it has deleted. */
+  #clearedAt: Map<string, number> | undefined;
   #now = 0;
   #isRunning = false;
 
@@ -37,6 +41,7 @@ export class PlainReads {
 
   constructor(root: ServiceGroup) {
     this.#root = root;
+    this.outer = PlainReads.of(root);
   }
 
   /** Calls the function. {@link end} has to follow. */
@@ -49,6 +54,8 @@ export class PlainReads {
   end(): void {
     if (!this.#isRunning) return;
     this.#isRunning = false;
+    // Transactions that each begin the next without awaiting it would form an endless chain.
+    this.outer = undefined;
     // Before Node 24, an enabled storage slows every promise of the app.
     if (--running === 0) enclosing.disable();
   }
@@ -67,7 +74,9 @@ export class PlainReads {
   /** Has to precede the read. @returns a function that takes its answers */
   beginRead(): (key: string, revision?: number) => void {
     const beganAt = this.#now;
+    const noteOuter = this.outer?.beginRead();
     return (key, revision = 0) => {
+      noteOuter?.(key, revision);
       if (!this.#isRunning || this.#revisions?.has(key) || !this.#counts(key, beganAt)) return;
       this.#revisions ??= new Map();
       this.#revisions.set(key, revision);
@@ -83,7 +92,7 @@ export class PlainReads {
     this.#listed ??= [];
     this.#listed.push(listed);
     let count = 0;
-    for await (const entry of entries) {
+    for await (const entry of this.outer?.listing(range, entries) ?? entries) {
       note(entry.key, entry.revision);
       if (this.#isRunning) listed.range = partOf(range, entry.key);
       count += 1;
@@ -98,14 +107,29 @@ export class PlainReads {
     return write.finally(() => this.withdraw(key));
   }
 
+  /** Like {@link writing}, for the deletion of all keys with a prefix. */
+  clearing<Result>(prefix: string, write: Promise<Result>): Promise<Result> {
+    const withdraw = (): void => {
+      for (const key of this.#revisions?.keys() ?? [])
+        if (key.startsWith(prefix)) this.#revisions?.delete(key);
+      this.#clearedAt ??= new Map();
+      this.#clearedAt.set(prefix, ++this.#now);
+    };
+    withdraw();
+    return (this.outer?.clearing(prefix, write) ?? write).finally(withdraw);
+  }
+
   /** The function has written the key outside its transaction, with which it would conflict in every run. */
   withdraw(key: string): void {
+    this.outer?.withdraw(key);
     this.#revisions?.delete(key);
     this.#withdrawnAt ??= new Map();
     this.#withdrawnAt.set(key, ++this.#now);
   }
 
   #counts(key: string, beganAt: number): boolean {
+    for (const [prefix, at] of this.#clearedAt ?? [])
+      if (beganAt < at && key.startsWith(prefix)) return false;
     return beganAt >= (this.#withdrawnAt?.get(key) ?? 0);
   }
 }
