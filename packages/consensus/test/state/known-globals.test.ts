@@ -38,10 +38,10 @@ test.each<Judged>([
   {
     name: 'globalThis',
     names: globals,
-    handled: 'Date Math Temporal crypto',
+    handled: 'Date Intl Math Temporal crypto',
     left: `
       AbortSignal Atomics BroadcastChannel CloseEvent Crypto CustomEvent ErrorEvent Event File
-      FinalizationRegistry FormData Intl MessageChannel MessageEvent MessagePort Navigator Performance
+      FinalizationRegistry FormData MessageChannel MessageEvent MessagePort Navigator Performance
       PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
       PerformanceObserverEntryList PerformanceResourceTiming Request Response SharedArrayBuffer Storage
       SubtleCrypto URL WeakRef WebSocket Buffer fetch localStorage navigator performance process

@@ -1,4 +1,4 @@
-/** What a state machine gets from `Temporal.Now` and `randomUUIDv7`, which only newer versions of Node have. */
+/** What a state machine gets from `Intl`, and from `Temporal.Now` and `randomUUIDv7`, which only newer versions of Node have. */
 import crypto from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
@@ -52,6 +52,13 @@ describe.each([
       return nowMs();
     });
     expect(waited).toBe(timeMs + 1);
+  });
+
+  test('a format of Intl without a date has the time of the log, and the real one elsewhere', () => {
+    const years = new Intl.DateTimeFormat('en', { year: 'numeric', timeZone: 'UTC' });
+    const read = () => [years.format(), years.formatToParts()[0]?.value, ...[0].map(years.format)];
+    expect(inApply(read)).toEqual(['2017', '2017', '1970']);
+    expect(read()).not.toContain('2017');
   });
 
   test('randomUUIDv7 throws from level 7, and only in the state machine', () => {
