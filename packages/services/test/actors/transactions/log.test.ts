@@ -51,7 +51,10 @@ test('once a link has lost twice, the transactions of other proposers wait for i
   expect(counts(pay(1, 'x', 'y'))).toBe(false);
   expect(counts(log.prepare(1, call('x', 'touch'))), 'calls go on').toBe(true);
   for (const other of ['c', 'd']) expect(counts(pay(0, 'a', other))).toBe(true);
+  expect(counts(pay(1, 'new', 'newer'))).toBe(true);
+  expect(counts(pay(0, 'a', 'c')), 'the turn lasts until the waiting transaction is back').toBe(false);
   expect(counts(pay(1, 'x', 'y'))).toBe(true);
+  expect(counts(pay(0, 'a', 'c'))).toBe(true);
 });
 
 test('a rejection that rests on an outdated actor is neither reported nor kept', () => {
