@@ -54,6 +54,8 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
   const node = new StoreNode(context, {
     ...argument,
     ...argument.place,
+    // After an update in place the argument can come from 0.9.0, which has another name for this flag.
+    tuning: { ...argument.tuning, isOnStore: true },
     store: await platform.openStore(storage, { access: 'create', instance, rows: rows?.link }),
     rows,
     openRows,
