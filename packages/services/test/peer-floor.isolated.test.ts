@@ -5,7 +5,9 @@ import { newestFormats, oldestPeer, servicesKey } from '@quorate/consensus/forma
 import { World } from '@quorate/simulation/internal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ownerName } from '../../cluster/src/hosts/shared-directory/roster.ts';
+import { NodeMachines } from '../../cluster/src/node/node-machines.ts';
 import { Instances } from '../../cluster/src/store/node/instances.ts';
+import { Proposals } from '../../consensus/src/replica/proposals.ts';
 import { Connection } from '../../core/src/socket/connection.ts';
 import {
   decodeControlFrame,
@@ -19,6 +21,7 @@ import { Kv, servicesGroupName } from '../src/index.ts';
 import { builtInServices } from '../src/internal.ts';
 
 const patient = { timeoutMs: 30_000 };
+const secret = '5f0c1e7a9b3d48c6a2e4f6081b3d5c79';
 const refusal = (who: string) => ({
   code: 'ERR_INCOMPATIBLE',
   message: expect.stringMatching(`${who}.* Update every process to ${oldestPeer.release} first`),
@@ -49,7 +52,6 @@ async function servicesVersion(cluster: Cluster): Promise<number> {
 
 describe('on machines', () => {
   const nodes = { a: 'a:7400', b: 'b:7400', c: 'c:7400' };
-  const secret = '5f0c1e7a9b3d48c6a2e4f6081b3d5c79';
 
   /** A cluster that has been founded and stopped. The hellos of an old member name no release. */
   async function foundedIn(world: World) {
@@ -154,6 +156,31 @@ describe('in a shared directory', () => {
       await guest.stop();
       await world.sleep(8_000);
       expect(await servicesVersion(owner)).toBe(newestFormats.services);
+    }));
+
+  test('an owner that has just started raises nothing before a running guest has dialled again', () =>
+    play(async (world) => {
+      const told = tellRelease('guest');
+      // With addresses a cluster begins below the newest level, and this keeps it there.
+      const member = { ...options, nodes: { a: 'host:7400' }, here: 'a', secret };
+      const earlier = vi
+        .spyOn(NodeMachines.prototype, 'guestsLevel', 'get')
+        .mockReturnValue(oldestPeer.level);
+      const former = await spawn(world).start(member);
+      const guest = await spawn(world).connect({ directory: '/data' });
+      await world.sleep(1_000);
+      await former.stop();
+      earlier.mockRestore();
+      told.release = undefined;
+      // The pauses between the guest's attempts grow meanwhile.
+      await world.sleep(5_000);
+      const raised = vi.spyOn(Proposals.prototype, 'proposeLevel');
+      await spawn(world).start(member);
+      await world.sleep(15_000);
+      expect(raised).not.toHaveBeenCalled();
+      await guest.stop();
+      await world.sleep(15_000);
+      expect(raised).toHaveBeenCalledWith(newestFormats.level);
     }));
 
   test('a running guest warns once of an old owner, and joins the next one', () =>

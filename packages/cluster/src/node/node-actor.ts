@@ -75,6 +75,7 @@ export default defineActor<unknown, unknown>(async (context): Promise<Behavior<u
     hasMachine: (key) => machines.keys().includes(key),
     machineOf: (key) => machines.moduleOf(key),
     guestsLevel: () => machines.guestsLevel,
+    mayHaveGuests: guests !== undefined && argument.diskId !== undefined,
     machines,
     gauge: platform.memoryGauge(),
     nodeVersion: platform.nodeVersion,

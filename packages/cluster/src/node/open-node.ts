@@ -97,6 +97,8 @@ export interface OpenNodeOptions {
    */
   readonly levelMax?: number | undefined;
   readonly guestsLevel?: ReplicaExtras['guestsLevel'];
+  /** Whether the directory is shared, and may have guests from before this start. Default false. */
+  readonly mayHaveGuests?: boolean | undefined;
   /** See `ClusterDecision.obstacle`. Default: none. */
   readonly upgradeObstacle?: (() => string | undefined) | undefined;
   /** Whether the other members run in other processes, and so perhaps an earlier release. Default false. */
@@ -145,6 +147,12 @@ export interface OpenedNode extends Behavior<unknown, void> {
   handOverLeads(isLinked: (node: NodeId) => boolean, withinMs: number): Promise<void>;
 }
 
+/**
+ * How long the data of an earlier release keeps its formats after a start in a shared directory. An owner that has not
+ * been a guest learns of the guests only when they dial, and they pause for up to a second between their attempts.
+ */
+const guestsDialMs = 3_000;
+
 /** @throws CodedError ERR_FOREIGN_DATA, ERR_LOG_CORRUPT, ERR_DISK_FULL, ERR_DISK_FAILED, ERR_MODULE_INVALID */
 export async function openNode(
   context: ActorContext,
@@ -184,6 +192,11 @@ export async function openNode(
     options.onFailure?.(error);
   };
   const { countFrom, saving, levelMax, nodeVersion, acceptReplayedState } = options;
+  const guestsDueAtMs = clock.nowMs() + (options.mayHaveGuests === true ? guestsDialMs : 0);
+  const upgradeObstacle = (levelInForce: number): string | undefined =>
+    levelInForce < newestLevel && clock.nowMs() < guestsDueAtMs
+      ? 'the other processes of the directory are not known yet'
+      : options.upgradeObstacle?.();
   const shared = {
     store,
     loadProtocol,
@@ -207,7 +220,7 @@ export async function openNode(
     decision: new ClusterDecision(
       () => replicas.get(0)?.replica.run.epoch.members ?? [],
       () => host?.wakeAll(),
-      options.upgradeObstacle,
+      upgradeObstacle,
     ),
     clockComparison: new ClockComparison(clock, (message) => context.log.warn(message)),
   };

@@ -14,23 +14,26 @@ import {
   withReached,
 } from '../format/formats.ts';
 
+/** Says why nothing may rise yet. @param level the one that has been decided */
+type Obstacle = (level: number) => string | undefined;
+
 export class ClusterDecision {
   readonly #members: () => readonly NodeId[];
   readonly #onDecided: () => void;
-  readonly #obstacle: (() => string | undefined) | undefined;
+  readonly #obstacle: Obstacle | undefined;
   #level = oldestPeer.level;
   #inUse = noFormats;
 
   /** @param onDecided called when the level of group 0 has risen */
-  constructor(members: () => readonly NodeId[], onDecided: () => void, obstacle?: () => string | undefined) {
+  constructor(members: () => readonly NodeId[], onDecided: () => void, obstacle?: Obstacle) {
     this.#members = members;
     this.#onDecided = onDecided;
     this.#obstacle = obstacle;
   }
 
-  /** Set while this node refuses a member that is too old. That member is silent but not down, so nothing may rise. */
+  /** Set while an older process may be silent without being down: a member that is refused, or a guest that has yet to dial. */
   get obstacle(): string | undefined {
-    return this.#obstacle?.();
+    return this.#obstacle?.(this.#level);
   }
 
   /** Of the cluster. */
