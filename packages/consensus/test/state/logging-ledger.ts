@@ -1,6 +1,7 @@
 /**
  * A state machine that logs with `randomUUIDv7` and `Temporal`, and keeps a random trace id on which no result depends.
  * `logging-ledger-0.9.0.json` has a log that 0.9.0 has applied to it on Node 26, with the results and the hash.
+ * `level-7.json` continues that log with a command at level 7, which fails, and has the snapshot after it.
  */
 import crypto from 'node:crypto';
 

@@ -1,6 +1,7 @@
 /** What a state machine gets from `Intl`, and from `Temporal.Now` and `randomUUIDv7`, which only newer versions of Node have. */
 import crypto from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { Readable } from 'node:stream';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { decodeValue } from '@quorate/core';
@@ -23,6 +24,25 @@ if (!('randomUUIDv7' in crypto)) Reflect.set(crypto, 'randomUUIDv7', crypto.rand
 const Now = Reflect.get(globalThis, 'Temporal')?.Now;
 const timeMs = Date.parse('2017-07-14T23:40:00Z');
 const inApply = <T>(work: () => T, level = 6): T => new Ambient('', { position: 1, timeMs }, level).run(work);
+
+const blankLedger = (): ReplicatedState =>
+  new ReplicatedState(defineStateMachine({ version: 1 }, createLoggingLedger), firstEpoch, undefined, 1);
+
+function resultsOf(state: ReplicatedState, atMs: number, payload: Uint8Array): Buffer[] {
+  const index = (state.appliedIndex + 1) as LogIndex;
+  const applied = state.apply({ index, reign: 1 as Reign, timeMs: atMs, payload });
+  return applied.type === 'batch' && applied.results ? [Buffer.from(applied.results)] : [];
+}
+
+/** Applies a stored log, which has to come to its stored hash. */
+function replay(file: string) {
+  const stored = JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8'));
+  const state = blankLedger();
+  const log: [number, string][] = stored.log;
+  const results = log.flatMap(([atMs, hex]) => resultsOf(state, atMs, Buffer.from(hex, 'hex')));
+  expect(state.stateHash()).toBe(stored.hash);
+  return { stored, state, results: results.map((one) => one.toString('hex')) };
+}
 
 describe.each([
   ['borrowed', guardUuids],
@@ -68,24 +88,24 @@ describe.each([
   });
 
   test('a log of 0.9.0 that has used them comes to its results and its hash, and its group is not refused', () => {
-    const stored = JSON.parse(readFileSync(new URL('logging-ledger-0.9.0.json', import.meta.url), 'utf8'));
-    const definition = defineStateMachine({ version: 1 }, createLoggingLedger);
-    const state = new ReplicatedState(definition, firstEpoch, undefined, 1);
-    function resultsOf(atMs: number, payload: Uint8Array): Buffer[] {
-      const index = (state.appliedIndex + 1) as LogIndex;
-      const applied = state.apply({ index, reign: 1 as Reign, timeMs: atMs, payload });
-      return applied.type === 'batch' && applied.results ? [Buffer.from(applied.results)] : [];
-    }
-    const log: [number, string][] = stored.log;
-    const results = log.flatMap(([atMs, hex]) => resultsOf(atMs, Buffer.from(hex, 'hex')));
-    expect([results.map((one) => one.toString('hex')), state.stateHash()]).toEqual([
-      stored.results,
-      stored.hash,
-    ]);
+    const { stored, state, results } = replay('logging-ledger-0.9.0.json');
+    expect(results).toEqual(stored.results);
     const raised = encodeAtLevel(7, encodeBatch({ session: 1, batch: 3, acknowledgedBelow: 3 }, [1]));
-    expect(JSON.stringify(resultsOf(timeMs, raised).map((one) => decodeValue(one)))).toContain(
+    expect(JSON.stringify(resultsOf(state, timeMs, raised).map((one) => decodeValue(one)))).toContain(
       'randomUUIDv7()',
     );
     expect([state.ask(null), state.refusal]).toEqual([350, undefined]);
+  });
+
+  test('the stored log and snapshot of level 7 come to their hash, and keep its rules', async () => {
+    const { stored, state } = replay('level-7.json');
+    const loaded = blankLedger();
+    await loaded.restore(Readable.from([Buffer.from(stored.snapshot, 'hex')]));
+    const next = encodeBatch({ session: 1, batch: 4, acknowledgedBelow: 4 }, [1]);
+    expect(loaded.stateHash()).toBe(stored.hash);
+    for (const one of [state, loaded]) {
+      resultsOf(one, timeMs, next);
+      expect([one.ask(null), one.refusal]).toEqual([350, undefined]);
+    }
   });
 });

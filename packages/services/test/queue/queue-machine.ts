@@ -43,6 +43,12 @@ export class QueueMachine {
     return this.apply<(Refusal | null)[]>(commandKind.enqueue, [order])[0];
   }
 
+  schedule(name: string, everyMs: number, runAtMs: number): void {
+    const terms = termsOf('task.js', {});
+    const order = { name, hash: 'hash', timing: everyMs, terms, input: 'ok', delayMs: 0, runAtMs };
+    this.apply(commandKind.schedule, order);
+  }
+
   /** Makes one attempt at each waiting job. */
   work(): void {
     this.#lease ??= this.apply<number>(commandKind.grant, 1_000);
