@@ -16,6 +16,9 @@ const seeds = process.env['SEEDS']
 
 test.each(seeds)('each answer equals a scan, and each live query catches up, seed %i', play);
 
+test('a live query that reaches a restarted member before its replica is open is not left waiting', () =>
+  play(91_230));
+
 test.each(Object.entries(plantedFaults))('the model fails when %s', async (_, { plant, finding }) => {
   using _fault = plant();
   const playAll = async (): Promise<void> => {
