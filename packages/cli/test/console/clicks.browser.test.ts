@@ -90,6 +90,10 @@ test('a double click on Retry runs one job, and a job has its buttons on its own
   await textOf(page.locator('#tables'), /^Job last.*Statefailed/s);
   await page.getByRole('button', { name: 'Retry' }).click();
   await textOf(page.locator('#tables'), /Statewaiting/);
+
+  await page.getByRole('button', { name: 'Cancel' }).press('Enter');
+  await textOf(page.locator('#tables'), /Statecancelled/);
+  expect(await page.locator('button:focus').count(), 'another Enter would run the job').toBe(0);
 });
 
 test('a double click on Retry retries one run', async () => {
@@ -130,4 +134,21 @@ test('a click is ignored if a new row has just pushed the chosen one away, and t
   await click();
   await textOf(page.locator('#outcome'), /Key a is deleted/);
   expect(sent).toEqual(['a']);
+});
+
+test('hidden tabs leave the connections of the browser to the visible one, and catch up when they are shown', async () => {
+  const { cluster, url, page } = await startApp();
+  const setHidden = (tab: Page, value: boolean) =>
+    tab.evaluate(`Object.defineProperty(document, 'hidden', { value: ${value}, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'))`);
+  let tab = page;
+  for (let opened = 1; opened < 7; opened++) {
+    await textOf(tab.locator('#link'), /Live/);
+    await setHidden(tab, true);
+    [tab] = await Promise.all([page.waitForEvent('popup'), page.evaluate(`void open('${url}#keys')`)]);
+  }
+  await (await Kv.open(cluster, limits)).put('colour', 'red', limits);
+  await textOf(tab.locator('#tables'), /colour"red"/);
+  await setHidden(page, false);
+  await textOf(page.locator('#link'), /Live/);
 });

@@ -1,5 +1,5 @@
 /** The buttons that change something. */
-import { byPosition, renderEach } from './children.ts';
+import { byPosition, type Rendering, renderEach } from './children.ts';
 import { element, inWrittenOrder, setText } from './dom.ts';
 import type { Action, Button } from './messages.ts';
 import { showOutcome } from './outcome.ts';
@@ -14,10 +14,18 @@ export async function perform(action: Action): Promise<void> {
   dispatchEvent(new Event('performed'));
 }
 
-/** @param subject what the buttons act on, for screen readers */
-export function renderButtons(parent: HTMLElement, buttons: readonly Button[], subject = ''): void {
+/**
+ * @param subject what the buttons act on, for screen readers
+ * @param keyOf by default a button keeps the focus when it gets another action, as a switch does
+ */
+export function renderButtons(
+  parent: HTMLElement,
+  buttons: readonly Button[],
+  subject = '',
+  keyOf: Rendering<Button, HTMLElement>['keyOf'] = byPosition,
+): void {
   renderEach(parent, buttons, {
-    keyOf: byPosition,
+    keyOf,
     create: () => element('button'),
     update(button, { label, action, confirm: question, isDisabled = false, isPressed }) {
       setText(button, label);

@@ -25,7 +25,7 @@ function render(): void {
   const { latest, state } = updates;
   const link = state === 'live' && lists.isLate ? 'waiting' : state;
   const { label, notice } = links[link];
-  const lastMs = state === 'live' ? undefined : latest?.samples.at(-1)?.atMs;
+  const lastMs = state === 'live' || state === 'connecting' ? undefined : latest?.samples.at(-1)?.atMs;
   dataset['link'] = link;
   setText(byId('link'), label);
   setText(byId('outdated'), lastMs ? `${notice} Its last update is from ${timeOfDay(lastMs)} UTC.` : notice);
@@ -50,5 +50,4 @@ function showView(): void {
 
 addEventListener('hashchange', showView);
 addEventListener('click', ignoreStrayClick, { capture: true });
-document.addEventListener('visibilitychange', render);
 showView();

@@ -2,7 +2,10 @@
 import { renderButtons } from './actions.ts';
 import { byPosition, renderEach } from './children.ts';
 import { element, setText } from './dom.ts';
-import type { Link, Span, Table } from './messages.ts';
+import type { Button, Link, Span, Table } from './messages.ts';
+
+/** Retry must not inherit the focus from Cancel, or a key that was meant to end a job would run it. */
+const byAction = ({ action }: Button): string => action.name;
 
 export function createTable(): HTMLElement {
   const table = element('table', '', element('thead', '', element('tr')), element('tbody'));
@@ -31,7 +34,7 @@ export function renderTable(panel: HTMLElement, { title, columns, rows }: Table)
         update(cell, { name, kind = '' }, at) {
           cell.className = kind;
           cell.dataset['label'] = name;
-          if (kind === 'buttons') renderButtons(cell, buttons, cells[0]);
+          if (kind === 'buttons') renderButtons(cell, buttons, cells[0], byAction);
           else if (kind === 'span' && span !== undefined) renderSpan(cell, span);
           else renderCell(cell, cells[at] ?? '', links?.[at]);
         },

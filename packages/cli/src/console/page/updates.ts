@@ -14,11 +14,18 @@ export class Updates {
 
   constructor(onChange: () => void) {
     this.#onChange = onChange;
+    document.addEventListener('visibilitychange', () => {
+      this.#connect();
+      this.#enter('connecting');
+    });
     this.#connect();
   }
 
   #connect(): void {
     this.#source?.close();
+    for (const timer of this.#timers) clearTimeout(timer);
+    // A browser opens only six connections to a server, so the streams of hidden tabs would hold up all lists and actions.
+    if (document.hidden) return;
     const source = new EventSource('updates');
     this.#source = source;
     let known: Update | undefined;
