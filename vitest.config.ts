@@ -240,11 +240,12 @@ const selfContained = defineConfig({
   },
 });
 
-/** These assert how long something takes on a real server, so no other file runs beside them. */
+/** These assert how long something takes on a real server, or depend on a short lease, so no other file runs beside them. */
 const timedOnServers = [
   'packages/services/test/etcd/outages.etcd.test.ts',
-  'packages/services/test/postgres/guarantees.postgres.test.ts',
+  'packages/services/test/postgres/{embed,guarantees}.postgres.test.ts',
   'packages/services/test/rows/{contract,fail-overs}.postgres.test.ts',
+  'packages/services/test/workflows/direct/faults.postgres.test.ts',
 ];
 
 function needingServer(kind: string) {
