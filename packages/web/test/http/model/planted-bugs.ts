@@ -22,8 +22,8 @@ export const plantedBugs: Record<string, PlantedBug> = {
   },
   'the live queries of different callers share one range': {
     file: 'http/ranges.ts',
-    right: 'inspect(range, inFull)',
-    wrong: 'inspect({ ...range, prefix: [] }, inFull)',
+    right: 'inspect([index, range], inFull)',
+    wrong: 'inspect([index, { ...range, prefix: [] }], inFull)',
     finding: "no caller sees another's data",
   },
   "a call that times out in the client's queue lets the next overtake the first": {
