@@ -62,7 +62,8 @@ async function expectSingleRetries(page: Page, sent: readonly string[]): Promise
   await gone('other');
   await page.keyboard.press('Enter');
   expect(await page.locator(':focus').getAttribute('aria-label')).toBe('Retry other');
-  await retry('third').click();
+  // This row has just moved up, so the page could rightly ignore a click on it.
+  await retry('third').press('Enter');
   await gone('third');
   expect(sent).toEqual(ids);
 }
