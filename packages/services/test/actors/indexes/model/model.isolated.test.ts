@@ -19,6 +19,9 @@ test.each(seeds)('each answer equals a scan, and each live query catches up, see
 test('a live query that reaches a restarted member before its replica is open is not left waiting', () =>
   play(91_230));
 
+test('a live query that is sent to a restarted member before its link is up is not left waiting', () =>
+  play(120_030));
+
 test.each(Object.entries(plantedFaults))('the model fails when %s', async (_, { plant, finding }) => {
   using _fault = plant();
   const playAll = async (): Promise<void> => {
