@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The test that docs/guides/testing.md shows. */
+/** A simulation without `embed`, which opens the services itself. */
 import { DurableActors, defineTask, Jobs, serviceStateMachines } from 'quorate/services';
 import { simulateCluster } from 'quorate/simulation';
 import { expect, test } from 'vitest';

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../../build/workspace.js';
 import { App } from './app.ts';
+import { addLibraryModules } from './embed/guide-library.ts';
 import { testRecovery } from './frameworks/recovery.ts';
 import { Server } from './frameworks/server.ts';
 import { pageFiles } from './page-files.ts';
@@ -39,13 +40,12 @@ function copyFromManual(app: App, ...names: readonly string[]): void {
 
 test('vitest runs the tests without configuration', async () => {
   const app = newApp('vitest');
-  await install(app, 'vitest@4 tsx@4');
+  await install(app, 'vitest@4 esbuild tsx@4');
   app.write('counter.ts', counter);
-  for (const name of ['actors/account.ts', 'actors/book.ts'])
-    app.write(name, readFileSync(join(root, 'examples/library', name), 'utf8'));
-  copyFromManual(app, 'book.test.ts', 'counter.test.ts');
+  addLibraryModules(app);
+  copyFromManual(app, 'library.ts', 'library.test.ts', 'counter.test.ts');
   const { stdout } = await app.run('npx', '--no', '--', 'vitest', 'run', '--testTimeout=60000');
-  expect(stdout).toContain('2 passed');
+  expect(stdout).toContain('3 passed');
 });
 
 test('vitest tests a route that uses embed, and sees an edit that the build lacks', async () => {

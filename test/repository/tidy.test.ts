@@ -208,6 +208,8 @@ test('the clock alone uses the timers and the time of the system: a test of the 
     'packages/core/src/async/clock.ts',
     // The first line of a thread that is to begin, where nobody has put any.
     'packages/core/src/thread/thread.ts',
+    // It compares with a date that the app's library has taken from the same global.
+    'packages/services/src/adapters/session.ts',
     // The client for browsers imports nothing.
     'packages/web/src/browser/calls.ts',
     'packages/web/src/browser/exchange.ts',

@@ -85,7 +85,7 @@ export class ProcessWorker {
       : new EventLoopRunner(
           host,
           appTasks(cluster, plan.replacements, settings.root),
-          environmentOf(cluster).simulation?.noteTask,
+          environmentOf(cluster).simulation,
         );
     this.plan = plan;
     this.#cluster = cluster;

@@ -19,6 +19,8 @@ export interface ActivationParts {
   readonly runs: RunActors;
   readonly clock: Clock;
   readonly warnings: RareWarnings;
+  /** In a simulation, it makes a step fail the test if the step waits for something real. */
+  readonly watched?: (id: string, work: StepAttempt) => StepAttempt;
   /** While this holds, no further operation is begun. */
   isClosing(): boolean;
 }
@@ -185,8 +187,9 @@ export class Activation {
     this.#hasRecordedStep = true;
   }
 
-  async #attempt(operation: PendingOperation, work: StepAttempt): Promise<Attempted> {
-    const { clock } = this.#parts;
+  async #attempt(operation: PendingOperation, given: StepAttempt): Promise<Attempted> {
+    const { clock, watched } = this.#parts;
+    const work = watched?.(this.#execution.id, given) ?? given;
     if (!work.step.interruptible) return await attemptStep(operation.key, work, clock, [this.#ended.signal]);
     const interruption = new AbortController();
     if (operation.scope.phase === 'halting') interruption.abort(stepIsUnwanted);

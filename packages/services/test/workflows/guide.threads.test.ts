@@ -1,5 +1,5 @@
 // @module-tag slow
-/** The test in the guide to workflows. `workflowActor` loads the built module, so it cannot run on the sources. */
+/** The test in the guide to the simulation. `workflowActor` loads the built module, so it cannot run on the sources. */
 import { defineWorkflow, serviceStateMachines, Workflows, workflowActor } from '@quorate/services';
 import { simulateCluster } from '@quorate/simulation';
 import { expect, test } from 'vitest';

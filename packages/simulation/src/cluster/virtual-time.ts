@@ -70,6 +70,11 @@ export class VirtualTime {
     return outcome;
   }
 
+  /** It changes whenever something is scheduled or deferred within a step. */
+  get planned(): number {
+    return this.#order + this.#deferred.length;
+  }
+
   /** Steps taken so far. */
   get steps(): number {
     return this.#steps;

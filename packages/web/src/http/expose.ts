@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { checkOptionNames } from '@quorate/consensus/client/waiting-call';
 import { checkFunction, checkWhole, invalid } from '@quorate/services/format/limits';
 import { definitionsOfEmbedded } from '../embed/definitions-of-embedded.ts';
+import { registry } from '../embed/registry.ts';
 import { streamMsMin } from './input.ts';
 import { kindsOf } from './kinds.ts';
 import { listen } from './listener.ts';
@@ -102,6 +103,16 @@ export function expose<
   if (known !== undefined) for (const kind of kinds.values()) kind.in(known);
   const open = () => ('open' in app ? app.open() : app);
   const limits = { bodyBytesMax, streamMs, watchesMax, callerCallsMax, callerBytesMax, callerQueriesMax };
-  const fetch = routesOf(kinds, { path, ...limits, open, identify, onError });
+  const newRoutes = () => routesOf(kinds, { path, ...limits, open, identify, onError });
+  const real = newRoutes();
+  // The streams that a simulation has left open must not count against their callers in the next one.
+  const simulated = new WeakMap<object, Api['fetch']>();
+  const fetch: Api['fetch'] = (request, context) => {
+    const { simulation } = registry;
+    if (simulation === undefined) return real(request, context);
+    const routes = simulated.get(simulation) ?? newRoutes();
+    simulated.set(simulation, routes);
+    return routes(request, context);
+  };
   return { fetch, listener: (incoming, outgoing) => listen(fetch, incoming, outgoing) };
 }

@@ -1,7 +1,9 @@
 /** Runs attempts in the worker's own thread: on the app's event loop, or in the virtual time of a simulation. */
+import type { Environment } from '@quorate/cluster/groups/environment';
 import type { Timer } from '@quorate/core';
 import { inNeutralScope, pause, RareWarnings } from '@quorate/core/internal';
 import { failureOf, type Outcome } from '../../format/job-messages.ts';
+import { workflowTask } from '../../format/queue-messages.ts';
 import type { StoredValue } from '../../format/value.ts';
 import { type AttemptHost, runInSpan } from '../attempt.ts';
 import { NodeFiles, type TaskHost } from '../node-files.ts';
@@ -23,15 +25,15 @@ const sliceMs = 10;
 export class EventLoopRunner implements TaskRunner {
   readonly #context: TaskHost;
   readonly #load: TaskLoader;
-  readonly #onStart: ((ended: Promise<unknown>) => void) | undefined;
+  readonly #simulation: Environment['simulation'];
   readonly #files: NodeFiles;
   readonly #warnings: RareWarnings;
   #spentMs = 0;
   /** No task begins while this is set. */
   #yielding: Promise<void> | undefined;
 
-  constructor(context: TaskHost, load: TaskLoader, onStart?: (ended: Promise<unknown>) => void) {
-    this.#onStart = onStart;
+  constructor(context: TaskHost, load: TaskLoader, simulation?: Environment['simulation']) {
+    this.#simulation = simulation;
     this.#context = context;
     this.#load = load;
     this.#files = new NodeFiles(context);
@@ -66,7 +68,7 @@ export class EventLoopRunner implements TaskRunner {
         aborting = new AbortController();
         const { signal } = aborting;
         onBegin?.();
-        const own = await this.#begin(task, input, {
+        const own = await this.#begin(module, task, input, {
           jobId: input.jobId,
           signal,
           progress: (value) => (hasEnded ? undefined : onProgress(value, at)),
@@ -77,7 +79,7 @@ export class EventLoopRunner implements TaskRunner {
         earlier.push(own);
       }
     };
-    this.#onStart?.(outcome);
+    this.#simulation?.noteTask(outcome);
     void runAll();
     return {
       outcome,
@@ -101,10 +103,13 @@ export class EventLoopRunner implements TaskRunner {
     return Promise.resolve();
   }
 
-  #begin(task: TaskDefinition, input: TaskInput, host: AttemptHost): Promise<Outcome> {
+  #begin(module: string, task: TaskDefinition, input: TaskInput, host: AttemptHost): Promise<Outcome> {
     const { clock } = this.#context;
     const beganMs = clock.nowMs();
-    const outcome = inNeutralScope(() => runInSpan(task, input, host));
+    const run = () => inNeutralScope(() => runInSpan(task, input, host));
+    // A workflow names each of its steps instead.
+    const simulation = module === workflowTask ? undefined : this.#simulation;
+    const outcome = simulation ? simulation.watchAttempt(`the task ${module}`, host.signal, run) : run();
     this.#spentMs += clock.nowMs() - beganMs;
     if (this.#spentMs >= sliceMs)
       this.#yielding = pause(clock, 1).then(() => {
