@@ -10,8 +10,8 @@ import { type Operation, violationsOf, wrongPages, wrongTrails } from './verdict
 const { QUORATE_AUDIT_SECONDS = 0, QUORATE_AUDIT_SEED = 1 } = process.env;
 const [seconds, seed] = [Number(QUORATE_AUDIT_SECONDS), Number(QUORATE_AUDIT_SEED)];
 
-const replacing = (routine: string, text: string, by: string): string =>
-  `DO $do$ BEGIN EXECUTE replace(pg_get_functiondef('quorate.${routine}'::regproc), '${text}', '${by}'); END $do$`;
+const replacing = (routine: string, pattern: string, by: string): string =>
+  `DO $do$ BEGIN EXECUTE regexp_replace(pg_get_functiondef('quorate.${routine}'::regproc), '${pattern}', '${by}', 'g'); END $do$`;
 
 test.concurrent('each acknowledged call, transaction, message, job and workflow counts once under faults, and in order', {
   timeout: 1_000 * (seconds + 300),
@@ -33,14 +33,14 @@ test.concurrent.each([
     'counted twice',
     replacing(
       'actor_commit_1',
-      'RETURN previous.result',
+      'RETURN CASE [^;]* previous.result[^;]*',
       'DELETE FROM quorate.actor_commits WHERE writer = me AND number = own_number',
     ),
   ],
   [
     'a missing check of the version',
     'is lost|lost-append',
-    replacing('actor_store_1', 'AND l.version = c.loaded FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
+    replacing('actor_store_1', 'AND l.version = .*? FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
   ],
 ])('the audit finds %s', { tags: ['long'], timeout: 300_000 }, async (_, finding, plant) => {
   const { violations } = await audit({ seed, seconds: 0, faults: Array(6).fill('lose answers'), plant });
