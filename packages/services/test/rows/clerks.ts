@@ -15,8 +15,9 @@ export async function startClerks(
 ) {
   const stateMachines = Object.fromEntries(names.map((name) => [name, module]));
   const { cluster, warnings } = await site.start(postgres, module, { stateMachines });
-  const jobs = relays ? { jobs: await Jobs.open(cluster, { ...patient, threads: false }) } : {};
-  return { warnings, actors: await DurableActors.open(cluster, names[0], clerk, { ...patient, ...jobs }) };
+  const jobs = relays ? await Jobs.open(cluster, { ...patient, threads: false }) : undefined;
+  const actors = await DurableActors.open(cluster, names[0], clerk, { ...patient, ...(jobs && { jobs }) });
+  return { cluster, warnings, jobs, actors };
 }
 
 /** SQL after which it seems that many jobs have been relayed, so that the cursor of the new ones is moved. */

@@ -14,12 +14,12 @@ afterAll(() => site[Symbol.asyncDispose]());
 /** The name of a routine as a parameter of a statement, after its length. */
 const routine = (name: string): string => `\0${String.fromCharCode(name.length)}${name}`;
 
-test('a lone job with a reply is read once, and the jobs of an instance without a relay still follow', async () => {
+test('a lone job with a reply is never read apart from its commit, and the jobs of an instance without a relay still follow', async () => {
   const address = await site.address(server);
   const { actors, jobsOf } = await startCustomers(site, onRows(address, { prefix: 'replies' }));
   let count = 0;
   const mail = () => Promise.all([actors.at('ada', patient).mail(), jobsOf('ada', ++count)]);
-  await expect.poll(() => address.countSent(routine('jobs'), mail), atSomeTime).toBe(1);
+  await expect.poll(() => address.countSent(routine('jobs'), mail), atSomeTime).toBe(0);
 
   const other = await site.app<typeof actors>(onRows(server, { prefix: 'replies' }), customerModule);
   await other.actors.at('ada', patient).mail();

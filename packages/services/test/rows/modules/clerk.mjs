@@ -67,6 +67,7 @@ export default defineDurableActor({
       for (let context = 0; context < count; context++)
         enqueue('echo', input, { reply: 'answered', context });
     },
+    orderWith: ({ enqueue }, input, options) => enqueue('echo', input, { ...options, reply: 'answered' }),
     orderUnawaited: ({ enqueue }, bytes) => enqueue('echo', 'x'.repeat(bytes)),
     regret({ id, send, enqueue, collections }) {
       Object(send('account', id)).hear('regretted');
