@@ -296,9 +296,12 @@ export function showPayload(payloadBytes: number): string {
 
 /** What there is to say of a run beyond its figures, a line for each. */
 export function notesOf(
-  run: Pick<RunResult, 'verdictNote' | 'limitNote' | 'errors' | 'rejections' | 'warnings'>,
+  run: Pick<
+    RunResult,
+    'verdictNote' | 'limitNote' | 'errors' | 'rejections' | 'queryRejections' | 'warnings'
+  >,
 ): string[] {
-  const { verdictNote, limitNote, errors, rejections = {}, warnings } = run;
+  const { verdictNote, limitNote, errors, rejections = {}, queryRejections = {}, warnings } = run;
   const countsNote = (title: string, counts: RunResult['errors']): string[] => {
     const codes = Object.entries(counts).map(([code, count]) => `${showCount(count)} × ${code}`);
     return codes.length === 0 ? [] : [`${title}: ${codes.join(', ')}`];
@@ -307,6 +310,7 @@ export function notesOf(
     ...(verdictNote === undefined ? [] : [verdictNote]),
     ...countsNote('operations that did not end well', errors),
     ...countsNote('of these, the state machine rejected', rejections),
+    ...countsNote('queries to which the state machine had no answer', queryRejections),
     ...(limitNote === undefined ? [] : [limitNote]),
     ...warnings,
   ];

@@ -95,7 +95,7 @@ test.each([
   ['--algorithm raft:lease=on --simulated', /only with --consistency lease/],
   ['--algorithm raft:lease=on --processes 3', /with --processes, lease=off/],
   ['--commands c.js', /only with --state-machine/],
-  ['--state-machine m.js --commands c.js --reads 1', /only without --reads/],
+  ['--state-machine m.js --commands c.js --cas 1', /only without --cas/],
   ['--state-machine m.js --commands c.js --sweep keys=1,2', /only without --keys/],
 ])('%s is refused', async (line, message) => {
   expect(await refusal(...line.split(' '))).toMatch(message);

@@ -2,6 +2,7 @@
 
 import type { Elected } from '@quorate/consensus/client/leader-view';
 import type { ReplicaStatus } from '@quorate/consensus/format/message';
+import { failedTrialCode } from '@quorate/consensus/state/restored-copy';
 import { type ErrorCode, type Log, type LogFields, messageOf, silentLog } from '@quorate/core';
 import { callApart } from '@quorate/core/internal';
 
@@ -33,19 +34,28 @@ export interface ClusterEvents {
   'node-reachable': [{ readonly node: string }];
   /** This process was a guest of a shared directory, and now runs its nodes. */
   takeover: [{ readonly nodes: readonly string[] }];
-  /** Something happened that needs no immediate action. Without a listener or `log`, it goes to `process.emitWarning`. */
-  warning: [{ readonly message: string }];
+  /**
+   * Something happened that needs no immediate action. Without a listener or `log`, it goes to `process.emitWarning`.
+   * It has a `code` only if a snapshot has failed its trial, so that the log cannot be compacted.
+   */
+  warning: [{ readonly message: string; readonly code?: 'SNAPSHOT_TRIAL_FAILED' }];
 }
+
+export type Warning = ClusterEvents['warning'][0];
 
 export type Emit = <Name extends keyof ClusterEvents>(name: Name, ...event: ClusterEvents[Name]) => void;
 
 /** Turns the warnings of the nodes into the cluster's `warning` event. */
-export function warningsOnly(tell: (node: string, message: string) => void): Log {
+export function warningsOnly(tell: (node: string, warning: Warning) => void): Log {
   const warn = (line: string, { node, ...fields }: LogFields = {}): void => {
     // The system's own lines have no node, and what they report has events of its own.
     if (typeof node !== 'string') return;
-    const details = Object.entries(fields).map(([name, value]) => `${name}: ${messageOf(value)}`);
-    tell(node, [`${node}: ${line}`, ...details].join('; '));
+    const { code, ...others } = fields;
+    const isCoded = code === failedTrialCode;
+    const details = Object.entries(isCoded ? others : fields).map(
+      ([name, value]) => `${name}: ${messageOf(value)}`,
+    );
+    tell(node, { message: [`${node}: ${line}`, ...details].join('; '), ...(isCoded && { code }) });
   };
   return { ...silentLog, warn, error: warn };
 }

@@ -31,7 +31,7 @@ const lines: { readonly [Name in keyof ClusterEvents]: (...event: ClusterEvents[
   'node-unreachable': (fields) => ['info', fields, `node ${fields.node} is unreachable: ${fields.reason}`],
   'node-reachable': (fields) => ['info', fields, `node ${fields.node} is reachable again`],
   takeover: (fields) => ['info', fields, `this process has taken over nodes ${fields.nodes.join(', ')}`],
-  warning: ({ message }) => ['warn', {}, message],
+  warning: ({ message, ...fields }) => ['warn', fields, message],
 };
 
 /** What the logger throws reaches `uncaughtException`, as with a listener. */

@@ -16,6 +16,9 @@ export interface RestoredCopyParts {
   readonly slices: TimeSlices;
 }
 
+/** The `code` of a warning about a failed trial. */
+export const failedTrialCode = 'SNAPSHOT_TRIAL_FAILED';
+
 const encodedNull = encodeValue(null);
 
 /**
@@ -70,9 +73,13 @@ export function trialFailed(why: string, cause?: unknown): CodedError {
     'ERR_MODULE_INVALID',
     `a snapshot failed its trial on a second instance of the state machine: ${why}. snapshot() and restore() must ` +
       'carry the whole state. The log is kept, and grows until they are fixed',
-    { method: 'restore' },
+    { method: 'restore', code: failedTrialCode },
     cause === undefined ? {} : { cause },
   );
+}
+
+export function isFailedTrial(error: unknown): boolean {
+  return error instanceof CodedError && error.details['code'] === failedTrialCode;
 }
 
 /** Hands chunks to a reader, one at a time. */

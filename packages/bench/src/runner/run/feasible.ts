@@ -28,7 +28,7 @@ const preloadBytesMax = 2 ** 28;
 /** @throws CodedError `ERR_OPTION_INVALID` */
 export function requireFeasible(plan: RunPlan): void {
   const { faults, storage, preload = 0, payloadBytes } = plan;
-  if (plan.spread && plan.workload !== registerKind.name)
+  if (plan.spread && plan.workload !== registerKind.name && plan.app === undefined)
     throw optionInvalid('--workload', plan.workload, `with --spread: ${registerKind.name}`);
   if (plan.overload) requirePlainRun(plan);
   requireProcesses(plan);

@@ -17,6 +17,9 @@ import { type CommandLedger, emptyLedger, recordApplied } from './command-ledger
 /** After `seal`, no late command or deadline changes the state, so the replicas can be read one after another. */
 export type AuditedCommand = readonly [index: number, command: unknown] | 'seal';
 
+/** One of the app's own queries, or `null` to ask for the report. */
+export type AuditedQuery = readonly [query: unknown] | null;
+
 /** A hash of the app's state and what it was computed from, or the reason why there is none. */
 export interface Fingerprint {
   readonly source: 'digest' | 'value' | 'stream' | 'error';
@@ -36,8 +39,8 @@ interface AuditState {
 const module = new URL(import.meta.url).searchParams.get('module') ?? '';
 const definition = asStateMachineDefinition((await loadNestedModule(module))['default'], module);
 
-/** A query answers `null` until the replica is sealed and has computed its fingerprint. */
-export default defineStateMachine<AuditedCommand, null, unknown, ReplicaReport | null>({ version: 1 }, () => {
+/** The report is `null` until the replica is sealed and has computed its fingerprint. */
+export default defineStateMachine<AuditedCommand, AuditedQuery, unknown, unknown>({ version: 1 }, () => {
   const app = createMachine(definition);
   let state: AuditState = { ledger: emptyLedger() };
   let isHashing = false;
@@ -59,12 +62,15 @@ export default defineStateMachine<AuditedCommand, null, unknown, ReplicaReport |
       recordApplied(state.ledger, command[0]);
       return app.apply(command[1], context);
     },
-    query() {
+    query(query) {
+      if (query !== null) return app.query(query[0]);
       if (state.seal && !isHashing) {
         isHashing = true;
         void fingerprintOf(app, state.seal.digest).then((done) => (fingerprint = done));
       }
-      return fingerprint === undefined ? null : { ledger: state.ledger, fingerprint };
+      return fingerprint === undefined
+        ? null
+        : ({ ledger: state.ledger, fingerprint } satisfies ReplicaReport);
     },
     // The snapshot keeps the form that the app gave it, because a replica treats each form differently.
     snapshot() {

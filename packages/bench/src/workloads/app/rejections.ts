@@ -1,4 +1,4 @@
-/** Counts the commands that an app has rejected, by the app's own codes. */
+/** Counts the commands or queries that an app has rejected, by the app's own codes. */
 import { type CodedError, printable } from '@quorate/core';
 
 /** An app may put an id into its codes, and the report names each of them. */

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** `run --state-machine` on real threads: both checks pass for a sound app, and each of them can fail. */
+/** `run --state-machine` on real threads: the checks pass for a sound app, and each of them can fail. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,6 +8,7 @@ import { carryOut } from '../../../dist/measurement/load/workload.js';
 import type { BenchResult } from '../../../dist/measurement/result.js';
 import { commandsOf, requireLoadable } from '../../../dist/workloads/app/app-modules.js';
 import { appKind } from '../../../dist/workloads/app/app-workload.js';
+import { rehearseSnapshots } from '../../../dist/workloads/app/snapshot-rehearsal.js';
 import { cleanExit, startBench, temporaryDirectory } from '../../start-bench.ts';
 
 /** The cases in which a check has to fail stay in the default run. */
@@ -16,19 +17,19 @@ const nightly = { tags: ['nightly'] };
 const consensus = new URL('../../../../cluster/dist/index.js', import.meta.url);
 
 /** @param methods replace those of a counter */
-function writeApp(methods = '', next = '({ index }) => index') {
+function writeApp(methods = '', next = '({ index }) => index', query = 'undefined') {
   const directory = temporaryDirectory();
   const app = { stateMachine: join(directory, 'machine.mjs'), commands: join(directory, 'commands.mjs') };
   writeFileSync(
     app.stateMachine,
-    `import { defineStateMachine, SnapshotMap } from '${consensus}';
+    `import { defineStateMachine, NotYet, SnapshotMap } from '${consensus}';
     export default defineStateMachine({ version: 3 }, () => {
       let sum = 0;
       const map = new SnapshotMap();
       return { apply: (n) => (sum += n), query() {}, snapshot: () => sum, restore(saved) { sum = saved; }, ${methods} };
     });`,
   );
-  writeFileSync(app.commands, `let calls = 0; export default ${next};`);
+  writeFileSync(app.commands, `let calls = 0; export default ${next}; export const query = ${query};`);
   return app;
 }
 
@@ -38,11 +39,11 @@ function run({ stateMachine, commands }: ReturnType<typeof writeApp>, options: s
   ).ended;
 }
 
-async function open(app: ReturnType<typeof writeApp>) {
+async function open(app: ReturnType<typeof writeApp>, { reads = 0, snapshotEveryBytes = 2 ** 26 } = {}) {
   const unused = {
     keys: 1,
     payloadBytes: 16,
-    reads: 0,
+    reads,
     compareAndSets: 0,
     consistency: 'linearizable',
   } as const;
@@ -50,6 +51,7 @@ async function open(app: ReturnType<typeof writeApp>) {
   const cluster = await Cluster.start({
     algorithm: 'raft',
     nodes: 3,
+    snapshotEveryBytes,
     storage: { directory: temporaryDirectory() },
     ...appKind.clusterOptions?.(settings),
   });
@@ -120,6 +122,91 @@ test('results that differ fail the check, even if the states agree', async () =>
     verified: false,
     verdictNote: expect.stringContaining('ERR_STATE_DIVERGED'),
   });
+});
+
+const forgetful = 'apply: () => ++sum, restore() {}';
+const padded = "({ index }) => ({ index, note: 'x'.repeat(200) })";
+
+test('a restore that loses state ends the bench before it measures', async () => {
+  const { exit, result } = await run(writeApp(forgetful, padded), '--algorithm raft --duration 500ms');
+  expect(exit).toMatchObject({ status: 2, stderr: expect.stringContaining('failed its trial') });
+  expect(result).toBeUndefined();
+});
+
+test('the rehearsal finds a forgotten field that only later commands use', async () => {
+  const late = 'apply: ({ index }) => (index < 40 ? 0 : ++sum), snapshot: () => ({}), restore() {}';
+  await expect(rehearseSnapshots(writeApp(late, padded))).rejects.toThrow(/on the restored copy/);
+});
+
+test('the rehearsal finds a forgotten field with commands of one byte', nightly, async () => {
+  const app = writeApp('snapshot: () => ({}), restore() {}', '() => 1');
+  await expect(rehearseSnapshots(app)).rejects.toThrow(/on the restored copy/);
+});
+
+test('the rehearsal passes a snapshot that holds the time, which cannot be tried', nightly, async () => {
+  const timed =
+    'apply: () => ++sum, snapshot: () => [sum, performance.now()], restore(saved) { [sum] = saved; }';
+  await rehearseSnapshots(writeApp(timed, padded));
+});
+
+test.each([
+  ['failover --trials 1 --kind crash', 2],
+  ['swap --swaps 2', 2],
+  ['run --rate 50 --duration 1s --no-verify', 0],
+])('%s with a restore that loses state exits with %i', nightly, async (command, status) => {
+  const { stateMachine, commands } = writeApp(forgetful);
+  const line = `${command} --simulated --state-machine ${stateMachine} --commands ${commands}`;
+  expect((await startBench(line).ended).exit.status).toBe(status);
+});
+
+test('a trial that fails during the run fails the check', async () => {
+  const { cluster, send, conclude } = await open(writeApp(forgetful, padded), { snapshotEveryBytes: 4_096 });
+  const warned = new Promise((resolve) => cluster.on('warning', ({ code }) => code && resolve(code)));
+  await send(40);
+  expect(await warned).toBe('SNAPSHOT_TRIAL_FAILED');
+  expect(await conclude()).toMatchObject({
+    verified: false,
+    lost: 0,
+    verdictNote: expect.stringContaining('failed its trial'),
+  });
+});
+
+test('queries are measured as reads, and are counted apart from the commands', async () => {
+  const query = `query(n) {
+    if (n === 0) throw Object.assign(new Error('no such seat'), { code: 'NO_SEAT' });
+    return n < 3 ? new NotYet('topic') : sum;
+  }`;
+  const { exit, stdout, result } = await run(
+    writeApp(query, undefined, '({ index }) => index'),
+    '--algorithm raft --simulated --seed 1 --rate 100 --duration 1s --reads 0.8 --consistency session --spread',
+  );
+  expect(exit).toEqual(cleanExit);
+  const [measured] = result?.runs ?? [];
+  expect(measured).toMatchObject({
+    verified: true,
+    verdictNote: expect.stringContaining('answers to queries were not checked'),
+    audit: { lost: 0, doubled: 0 },
+    readLatencyMs: { p50: expect.any(Number) },
+  });
+  expect(measured?.audit?.acknowledged).toBeLessThan(40);
+  expect([measured?.queryRejections, measured?.rejections, measured?.errors]).toEqual([
+    { NO_SEAT: 1, NOT_YET: 2 },
+    {},
+    {},
+  ]);
+  expect(stdout).toContain('2 × NOT_YET');
+});
+
+test('the options for reads need a query', async () => {
+  const { exit } = await run(writeApp(), '--reads 0.5');
+  expect(exit).toMatchObject({ status: 2, stderr: expect.stringContaining('"query"') });
+});
+
+test('an app that rejects every query is an error, and no measurement', nightly, async () => {
+  const app = writeApp("query() { throw new Error('unknown type'); }", undefined, '() => null');
+  const { send, conclude } = await open(app, { reads: 1 });
+  await send(3);
+  await expect(conclude()).rejects.toThrow(/rejected every query.*unknown type/);
 });
 
 test('a lost command and a doubled one are both found', async () => {

@@ -5,6 +5,7 @@ import type { ReplicaStatus } from '@quorate/consensus/format/message';
 import type { Addresses } from '@quorate/consensus/format/roster';
 import { CodedError, type NodeId } from '@quorate/core';
 import { inTime } from '@quorate/core/internal';
+import type { Warning } from '../../app/cluster-events.ts';
 import type { FaultsParts } from '../../app/faults.ts';
 import type { Change, Host, HostView } from '../../app/host.ts';
 import { ServiceMemories } from '../../app/service-memories.ts';
@@ -292,8 +293,8 @@ export class LocalNodes extends ThreadHost<LocalNodesParts> implements Host {
   }
 
   /** The nodes save their states during the stop, so their warnings still matter then. */
-  protected override nodeWarned(message: string): void {
-    this.parts.emit('warning', { message });
+  protected override nodeWarned(warning: Warning): void {
+    this.parts.emit('warning', warning);
   }
 
   async #openReplicas(node: NodeId): Promise<void> {

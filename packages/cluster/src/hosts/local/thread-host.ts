@@ -12,7 +12,7 @@ import {
 } from '@quorate/core';
 import type { App } from '../../app/app.ts';
 import { stoppingCommandAdvice } from '../../app/apply-marks.ts';
-import { type Emit, warningsOnly } from '../../app/cluster-events.ts';
+import { type Emit, type Warning, warningsOnly } from '../../app/cluster-events.ts';
 import type { Service } from '../../app/host.ts';
 import type { MemorySources, ServiceMemories } from '../../app/service-memories.ts';
 import type { AdminOperation } from '../../groups/admin-operation.ts';
@@ -32,7 +32,7 @@ export interface ThreadHostParts {
 export interface StartedThreads {
   readonly system: ActorSystem;
   /** The host sets this, because it is created after its threads. */
-  onWarning?: (node: NodeId, message: string) => void;
+  onWarning?: (node: NodeId, warning: Warning) => void;
 }
 
 export async function startThreads(
@@ -41,7 +41,7 @@ export async function startThreads(
   stopTimeoutMs: number,
 ): Promise<StartedThreads> {
   let threads: StartedThreads | undefined;
-  const log = warningsOnly((node, message) => threads?.onWarning?.(node as NodeId, message));
+  const log = warningsOnly((node, warning) => threads?.onWarning?.(node as NodeId, warning));
   threads = { system: await ActorSystem.start({ nodes, local: app.runtime, log, stopTimeoutMs }) };
   return threads;
 }
@@ -61,7 +61,7 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
   /** The errors of the nodes whose threads are being ended because their actors have failed. */
   readonly #failed = new Map<NodeId, ErrorData>();
   /** Warnings of the nodes are kept during the start, until the app has the cluster and can listen. */
-  #early: { readonly node: NodeId; readonly message: string }[] | undefined = [];
+  #early: { readonly node: NodeId; readonly warning: Warning }[] | undefined = [];
 
   protected constructor(threads: StartedThreads, parts: Parts, memories: ServiceMemories) {
     const { app, options, emit } = parts;
@@ -79,9 +79,9 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
       memories,
       actorsOf: (name) => app.services.actorsOf(name),
     });
-    threads.onWarning = (node, message) => {
-      if (this.#early === undefined) this.nodeWarned(message);
-      else this.#early.push({ node, message });
+    threads.onWarning = (node, warning) => {
+      if (this.#early === undefined) this.nodeWarned(warning);
+      else this.#early.push({ node, warning });
     };
     system.on('actor-failed', ({ node, address, error }) => {
       if (address === `${node}/${nodeActorName}`) void this.#endFailed(node, error);
@@ -141,8 +141,8 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
   /** Called before the app is told. */
   protected abstract nodeEnded(node: NodeId, reason: string, cause: string): void;
 
-  protected nodeWarned(message: string): void {
-    this.warnUnlessStopped(message);
+  protected nodeWarned(warning: Warning): void {
+    if (!this.stopped.signal.aborted) this.parts.emit('warning', warning);
   }
 
   protected warnUnlessStopped(message: string): void {
@@ -153,8 +153,8 @@ export abstract class ThreadHost<Parts extends ThreadHostParts = ThreadHostParts
   protected releaseWarnings(warnings: readonly string[] = []): void {
     const early = (this.#early ?? []).filter(({ node }) => this.nodes.failureOf(node) === undefined);
     this.#early = undefined;
-    for (const message of [...warnings, ...early.map((one) => one.message)])
-      this.parts.app.clock.defer(() => this.nodeWarned(message));
+    for (const warning of [...warnings.map((message) => ({ message })), ...early.map((one) => one.warning)])
+      this.parts.app.clock.defer(() => this.nodeWarned(warning));
   }
 
   protected newRestarts(own: Pick<NodeRestartsParts, 'lifecycle' | 'inMemory'>): NodeRestarts {
