@@ -8,7 +8,7 @@ export async function keepDrawing(group: Group<typeof lottery>, signal: AbortSig
     try {
       const { nowMs, nextDrawMs } = await group.propose({ type: 'tick' }, { signal });
       const timeoutMs = Math.min(Math.max(nextDrawMs - nowMs, 100), 60_000);
-      await group.query({ drawBeforeMs: nextDrawMs }, { wait: true, timeoutMs, signal });
+      await group.query({ type: 'drawBefore', timeMs: nextDrawMs }, { wait: true, timeoutMs, signal });
     } catch (error) {
       if (signal.aborted || hasCode(error, 'ERR_ASK_TIMEOUT')) continue;
       console.warn('The draws may be late:', error);

@@ -29,7 +29,8 @@ test('a lottery closes at its date, and is drawn then or at the next start', asy
   const announce = (show: string, drawAtMs: number) =>
     group.propose({ type: 'announce', show, drawAtMs }, patient);
   const enter = (show: string) => group.propose({ type: 'enter', show, name: 'ada' }, patient);
-  const winnerOf = (show: string) => group.query({ winnerOf: show }, { ...patient, wait: true });
+  const tick = () => group.propose({ type: 'tick' }, patient);
+  const winnerOf = (show: string) => group.query({ type: 'winner', show }, { ...patient, wait: true });
 
   await announce('Aida', Date.now() - 60_000);
   expect(await enter('Aida').catch(Closed.from)).toMatchObject({ code: 'CLOSED' });
@@ -39,10 +40,12 @@ test('a lottery closes at its date, and is drawn then or at the next start', asy
   ({ cluster, group } = await start());
   const drawing = keepDrawing(group, cluster.stopped);
   expect(await winnerOf('Carmen')).toBeNull();
-  const { nowMs } = await announce('Norma', Date.now() + 365 * 86_400_000);
+  await announce('Norma', Date.now() + 365 * 86_400_000);
+  const { nowMs } = await tick();
   await Promise.all([announce('Tosca', nowMs + 2_000), enter('Tosca')]);
   expect(await winnerOf('Tosca')).toBe('ada');
-  expect((await enter('Norma')).nowMs).toBeGreaterThanOrEqual(nowMs + 2_000);
+  await enter('Norma');
+  expect((await tick()).nowMs).toBeGreaterThanOrEqual(nowMs + 2_000);
   await cluster.stop();
   await drawing;
 });

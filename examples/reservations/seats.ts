@@ -1,27 +1,47 @@
 /** Seats that are reserved for a while: a state machine with deadlines, waiting queries, ordered state and coded errors. */
-import { defineStateMachine, NotYet, SortedMap } from 'quorate';
+import {
+  byType,
+  defineStateMachine,
+  NotYet,
+  restoreTables,
+  SnapshotMap,
+  SortedMap,
+  snapshotTables,
+} from 'quorate';
 import { Taken } from './sales.ts';
 
-export default defineStateMachine<{ seat: string; forMs: number }, { whenFree: string }, void, true>(
-  { version: 1 },
-  () => {
-    const reservedUntil = new SortedMap<string, number>();
-    return {
-      apply({ seat, forMs }, { leaseTimeMs }) {
-        if (reservedUntil.has(seat)) throw new Taken(`${seat} is taken`, { seat });
-        reservedUntil.set(seat, leaseTimeMs + forMs);
+export default defineStateMachine({ version: 1 }, () => {
+  const heldUntil = new SnapshotMap<string, number>();
+  const byDeadline = new SortedMap<[untilMs: number, seat: string], null>();
+
+  function hold(seat: string, untilMs: number): void {
+    byDeadline.set([untilMs, seat], null);
+    heldUntil.set(seat, untilMs);
+  }
+
+  function free(seat: string, notify: (topic: string) => void): boolean {
+    byDeadline.delete([heldUntil.get(seat) ?? 0, seat]);
+    notify(seat);
+    return heldUntil.delete(seat);
+  }
+
+  return {
+    apply: byType({
+      hold({ seat, forMs }: { seat: string; forMs: number }, { leaseTimeMs }) {
+        if (heldUntil.has(seat)) throw new Taken(`${seat} is taken`, { seat });
+        hold(seat, leaseTimeMs + forMs);
       },
-      wakeAtMs: () => Math.min(...Array.from(reservedUntil, ([, untilMs]) => untilMs)),
-      wake({ leaseTimeMs, notify }) {
-        for (const [seat, untilMs] of reservedUntil) {
-          if (untilMs > leaseTimeMs) continue;
-          reservedUntil.delete(seat);
-          notify(seat);
-        }
-      },
-      query: ({ whenFree: seat }) => (reservedUntil.has(seat) ? new NotYet(seat) : true),
-      snapshot: () => reservedUntil.snapshot(),
-      restore: (saved) => reservedUntil.restore(saved),
-    };
-  },
-);
+      release: ({ seat }: { seat: string }, { notify }) => free(seat, notify),
+    }),
+    wakeAtMs: () => byDeadline.first()?.[0][0],
+    wake({ leaseTimeMs, notify }) {
+      for (const [[, seat]] of byDeadline.range(undefined, [leaseTimeMs + 1])) free(seat, notify);
+    },
+    query: byType({
+      whenFree: ({ seat }: { seat: string }) => (heldUntil.has(seat) ? new NotYet(seat) : true),
+    }),
+    snapshot: () => snapshotTables({ heldUntil }),
+    restore: (saved) =>
+      restoreTables(saved, { heldUntil: ([seat, untilMs]: [string, number]) => hold(seat, untilMs) }),
+  };
+});

@@ -10,17 +10,17 @@ await using cluster = await Cluster.start<typeof sales>({
   storage: { directory: process.argv[2] ?? './sales-data' },
 });
 
-console.log(await cluster.propose({ seats: ['1A', '1B'], buyer: 'ada' })); // 2
-console.log(await cluster.query({ buyerOf: '1B' })); // ada
+console.log(await cluster.propose({ type: 'sell', seats: ['1A', '1B'], buyer: 'ada' })); // 2
+console.log(await cluster.query({ type: 'buyer', seat: '1B' })); // ada
 
-await cluster.propose({ seats: ['1C', '1B'], buyer: 'alan' }).catch((error) => {
+await cluster.propose({ type: 'sell', seats: ['1C', '1B'], buyer: 'alan' }).catch((error) => {
   console.log(error.code, Taken.from(error)?.details); // ERR_COMMAND_FAILED { seat: '1B' }
 });
-console.log(await cluster.query({ buyerOf: '1C' })); // null
+console.log(await cluster.query({ type: 'buyer', seat: '1C' })); // null
 
 await cluster.reconfigure({ algorithm: 'multi-paxos' });
-console.log(await cluster.propose({ seats: ['2A'], buyer: 'alan' })); // 3
+console.log(await cluster.propose({ type: 'sell', seats: ['2A'], buyer: 'alan' })); // 3
 console.log(cluster.status().algorithm); // multi-paxos
 
 await cluster.faults.kill(cluster.status().leader ?? 'a');
-console.log(await cluster.propose({ seats: ['2B'], buyer: 'grace' }, { timeoutMs: 30_000 })); // 4
+console.log(await cluster.propose({ type: 'sell', seats: ['2B'], buyer: 'eve' }, { timeoutMs: 30_000 })); // 4

@@ -106,7 +106,7 @@ export const layersIn: Readonly<Record<string, Layers>> = {
     },
   },
   consensus: {
-    basics: ['protocols/protocol.ts', 'state-machine.ts', 'protocols/quorum'],
+    basics: ['protocols/protocol.ts', 'state-machine.ts', 'by-type.ts', 'protocols/quorum'],
     mayImport: {
       'protocols/leadership': [],
       'protocols/learner': [],

@@ -14,6 +14,9 @@ import { firstEpoch } from '../replica/first-epoch.ts';
 
 type Create<Command, Query = unknown> = () => StateMachine<Command, Query, unknown, unknown>;
 
+/** The tests use only what both have. */
+const mapKinds = [SnapshotMap, SortedMap] as (typeof SortedMap)[];
+
 function stateOf<Command, Query>(create: Create<Command, Query>): ReplicatedState {
   return new ReplicatedState(defineStateMachine({ version: 1 }, create), firstEpoch);
 }
@@ -133,7 +136,7 @@ describe('a change in place does not reach a snapshot in progress', () => {
     });
   });
 
-  test.for([SnapshotMap, SortedMap])('of a map outside any state machine', async (Kind) => {
+  test.for(mapKinds)('of a map outside any state machine', async (Kind) => {
     const [map, copy] = [new Kind<number, Account>(), new Kind<number, Account>()];
     const account = { deposits: [1] };
     const snapshot = map.set(1, account).snapshot();
@@ -241,7 +244,7 @@ describe('a query that changes the state', () => {
     expect(snapshots).toBeLessThan(100);
   });
 
-  test.for([SnapshotMap, SortedMap])('is reported if it changes a value of a map', (Kind) => {
+  test.for(mapKinds)('is reported if it changes a value of a map', (Kind) => {
     const create: Create<number, boolean> = () => {
       const pages = new Kind<number, { views: number }>();
       return {
