@@ -23,6 +23,11 @@ For the role shop:
   GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA quorate TO shop;
   GRANT SELECT ON ALL SEQUENCES IN SCHEMA quorate TO shop;
 
+If a definition has a table, a function of yours creates its view for the app:
+  GRANT USAGE ON SCHEMA quorate_views TO shop;
+  GRANT SELECT, INSERT ON quorate_views._owner TO shop;
+  GRANT EXECUTE ON FUNCTION quorate_views.keep_view_1 TO shop;
+
 Examples:
   quorate schema > quorate.sql
   quorate schema | psql --set ON_ERROR_STOP=1 "$OWNER_URL"`;
@@ -32,10 +37,13 @@ export function addSchema(program: Command): void {
     .command('schema')
     .description("Print the SQL that creates or updates Quorate's schema in PostgreSQL.")
     .argument('[name]', 'the option storage.postgres.schema', 'quorate')
+    .option('--views <name>', 'the option storage.postgres.viewSchema', 'quorate_views')
     .addHelpText('after', help)
-    .action(async (name: string) => {
+    .action(async (name: string, flags: { readonly views: string }) => {
       const { checkSchema } = await import('@quorate/storage/stores/postgres-options');
       const { schemaScriptFor } = await import('@quorate/cluster/store/format/schema-script');
-      process.stdout.write(await schemaScriptFor(checkSchema('name', name)));
+      process.stdout.write(
+        await schemaScriptFor(checkSchema('name', name), { views: checkSchema('--views', flags.views) }),
+      );
     });
 }

@@ -21,6 +21,17 @@ export function totalCells<Cell>(totals: ActorTotals, format: (count: number) =>
   );
 }
 
+/** Undefined unless the definition has a table. */
+export function tableText({ tableScanned, staleRows, estimated }: ActorTotals): string | undefined {
+  if (staleRows === undefined) return undefined;
+  const count = `${estimated?.includes('staleRows') ? '~' : ''}${whole(staleRows)}`;
+  const states = [
+    ...(tableScanned === undefined ? [] : [`being built (${whole(tableScanned)} actors so far)`]),
+    ...(staleRows === 0 ? [] : [`${count} ${staleRows === 1 ? 'row lacks' : 'rows lack'} a column`]),
+  ];
+  return states.join(', ') || 'exact';
+}
+
 /** Empty collections are not stored. */
 export function collectionLines({ collections = [] }: ShownActor): string[] {
   return collections.map(({ name, size }) => `${name}: ${whole(size)} ${size === 1 ? 'entry' : 'entries'}`);

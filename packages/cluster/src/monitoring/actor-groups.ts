@@ -47,6 +47,8 @@ const gauges = [
   ['actor_messages_stuck', 'stuckMessages', 'Messages whose last attempt has failed.'],
   ['actor_jobs_waiting', 'waitingJobs', 'Jobs of actors that have not reached their queues.'],
   ['actor_index_backfill_actors', 'backfilled', 'Actors that the scan for an unfinished index has passed.'],
+  ['actor_table_scan_actors', 'tableScanned', 'Actors that the scan for an unfinished table has passed.'],
+  ['actor_table_stale_rows', 'staleRows', 'Actors of which SQL cannot read every column.'],
 ] as const;
 
 export function actorMetrics(totals: ReadonlyMap<string, ActorTotals>): MetricFamily[] {

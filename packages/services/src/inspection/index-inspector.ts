@@ -40,7 +40,7 @@ export class IndexInspector {
   static async all(group: ActorGroup, limits: CallOptions): Promise<IndexInspector[]> {
     const heads = [...((await readHeads(group, limits)) ?? [])]
       .map(([identity, head]) => ({ identity, head: unpackHead(head) }))
-      .filter(({ head }) => head.status !== indexStatus.dropped);
+      .filter(({ head }) => head.status !== indexStatus.dropped && head.table === undefined);
     const latest = latestGenerationOf(heads.flatMap(({ head }) => (head.unusedHours > 0 ? [] : head)));
     return heads
       .map(({ identity, head }) => new IndexInspector(group, identity, head, latest))

@@ -37,6 +37,8 @@ export interface PostgresOptions {
    * which an idle instance holds. Default 10.
    */
   readonly connectionsMax?: number;
+  /** With `actors: 'rows'`, holds the view of each definition that has a `table`. It belongs to one prefix. Default `quorate_views`. */
+  readonly viewSchema?: string;
 }
 
 export interface CheckedPostgresOptions extends PostgresOptions {
@@ -58,6 +60,7 @@ export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
     'upgradeDelayMs',
     'actors',
     'connectionsMax',
+    'viewSchema',
   ] as const;
   const given = typeof options === 'object' && !(options instanceof URL) ? options : { url: options };
   const {
@@ -69,6 +72,7 @@ export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
     upgradeDelayMs,
     actors,
     connectionsMax,
+    viewSchema,
   } = fieldsOf(option, given, names);
   if (typeof url !== 'string' || endpointOf(url) === '') {
     const allowed =
@@ -92,6 +96,7 @@ export function checkPostgresOptions(options: unknown): CheckedPostgresOptions {
     ...(connectionsMax !== undefined && {
       connectionsMax: checkWhole(`${option}.connectionsMax`, connectionsMax, 2),
     }),
+    ...(viewSchema !== undefined && { viewSchema: checkSchema(`${option}.viewSchema`, viewSchema) }),
   };
 }
 

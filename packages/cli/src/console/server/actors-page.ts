@@ -14,6 +14,7 @@ import {
   collectionLines,
   receiverOf,
   senderOf,
+  tableText,
   totalCells,
   totalColumns,
   unreadText,
@@ -33,11 +34,16 @@ export async function actorsPage(source: PageSource, parameters: URLSearchParams
   const ranked = [...totals].sort(([, one], [, other]) => other.stuckMessages - one.stuckMessages);
   const title =
     ranked.length > limit ? `The first ${limit} of ${whole(ranked.length)} definitions` : 'Definitions';
+  const hasTables = ranked.some(([, counts]) => tableText(counts) !== undefined);
   const definitions: Table = {
     title: unread.length === 0 ? title : shortened(`${title}. ${unreadText(unread)}`),
-    columns: [code('Definition'), ...totalColumns.map(([name]) => number(name))],
+    columns: [
+      code('Definition'),
+      ...totalColumns.map(([name]) => number(name)),
+      ...(hasTables ? [{ name: 'SQL table' }] : []),
+    ],
     rows: ranked.slice(0, limit).map(([name, counts]) => ({
-      cells: [name, ...totalCells(counts, whole)],
+      cells: [name, ...totalCells(counts, whole), ...(hasTables ? [tableText(counts) ?? ''] : [])],
     })),
   };
   // Runs are actors too, but they have a page of their own, which lacks only their messages.
