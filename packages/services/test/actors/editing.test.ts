@@ -174,6 +174,53 @@ test('a state that has turned out large is not saved at further pauses', () =>
     expect(await filesAfterCall()).toEqual(await filesAfterCall());
   }));
 
+test('rare commands stop causing a save each, but a long pause and a clean stop still save', () =>
+  new App([['a', { storage, nodes: 1, stateMachine: url }]]).play(async (app) => {
+    const ballast = '.'.repeat(2 ** 20 - 1_000);
+    const cluster = await app.restart(counter(addOne, { ballast }));
+    const isSavedAfter = async (pauseMs: number) => {
+      const before = app.snapshots.join();
+      await cluster.propose(null, patient);
+      await app.world.sleep(pauseMs);
+      return app.snapshots.join() !== before;
+    };
+    const saved: boolean[] = [];
+    for (let count = 0; count < 24; count++) saved.push(await isSavedAfter(2_000));
+    expect([saved.slice(0, 16), saved.slice(19)]).toEqual([Array(16).fill(true), Array(5).fill(false)]);
+    expect([await isSavedAfter(65_000), await isSavedAfter(2_000)]).toEqual([true, false]);
+
+    const stoppingAtMs = cluster.clock.nowMs();
+    await cluster.stop();
+    expect(cluster.clock.nowMs() - stoppingAtMs).toBeLessThan(1_000);
+    const edited = await app.restart(counter(addTen, { ballast }));
+    expect(await edited.propose(null, patient)).toBe(26 + 10);
+  }));
+
+test('over twenty minutes, three nodes call snapshot() at most 2.5 times for each rare command', async () => {
+  const [commands, ballast] = [600, '.'.repeat(330_000)];
+  let calls = 0;
+  const counting = defineStateMachine({ version: 1 }, () => {
+    const machine = counter(addOne, { ballast, hasDigest: false }).create();
+    return {
+      apply: (command, context) => machine.apply(command, context),
+      query: () => null,
+      snapshot() {
+        calls += 1;
+        return machine.snapshot();
+      },
+      restore: (saved) => machine.restore(saved),
+    };
+  });
+  const app = new App([['a', { storage, nodes: 3, stateMachine: url }]]);
+  const script = async () => {
+    const cluster = await app.restart(counting);
+    for (let count = 0; count < commands; count++)
+      await cluster.propose(null, patient).then(() => app.world.sleep(2_000));
+  };
+  await app.world.complete('the commands', script(), 3_000 * commands).finally(() => app.world.end());
+  expect(calls / commands).toBeLessThanOrEqual(2.5);
+});
+
 test('1,000 groups are saved within the budget of their node, and then write nothing', () =>
   new App([['a', { storage, nodes: 1, groups: 1_000, stateMachine: url }]]).play(async (app) => {
     const { world } = app;

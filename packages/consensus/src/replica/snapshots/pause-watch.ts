@@ -12,7 +12,11 @@ interface Rate {
 }
 
 const saveRate: Rate = { perSecond: 5, burst: 16 };
-const byteRate: Rate = { perSecond: smallBytesMax, burst: 4 * smallBytesMax };
+/**
+ * A process that is restarted at each edit hardly uses up the burst. The rate is low, because one that keeps running would
+ * otherwise save its whole state after every rare command.
+ */
+const byteRate: Rate = { perSecond: 16 * 1024, burst: 16 * smallBytesMax };
 
 /** A token bucket that hands out future turns, so that those who wait need not poll. */
 class TokenBucket {
