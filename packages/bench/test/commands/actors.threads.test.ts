@@ -20,8 +20,8 @@ test('each library is measured in each operation that it has, and the others say
   expect(stdout).toContain('pool-empty: empty tasks on 2 threads, 32 outstanding');
   for (const name of ['gzip', 'json', 'sha256', 'image', 'first']) expect(stdout).toContain(`pool-${name}: `);
   for (const phase of [result?.sizes.cold, result?.sizes.warm])
-    expect(phase?.filter((row) => 'rounds' in row && row.throughputPerSecond > 0)).toHaveLength(12);
-  expect(stdout).toMatch(/move-32MiB(\D+[\d,.]+){4}/);
+    expect(phase?.filter((row) => 'rounds' in row && row.throughputPerSecond > 0)).toHaveLength(14);
+  expect(stdout).toMatch(/move-80MiB(\D+[\d,.]+){4}/);
   expect(stdout).toContain('comlink has no tell: it answers every call.');
 });
 

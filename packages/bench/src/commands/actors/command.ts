@@ -40,7 +40,7 @@ ${difference}
 
 Then startPool and piscina run empty tasks, tasks of 1 ms, and real work: gzip,
 JSON, SHA-256 and an image. Each pool has --threads threads, and gives each
-thread one task at a time. They also copy and move from 16 bytes to 32 MiB:
+thread one task at a time. They also copy and move from 16 bytes to 80 MiB:
 cold, which is the first --duration of a new pool with a new caller, and warm.
 Last, new processes import each library and wait for a default pool's first
 answer.

@@ -17,7 +17,10 @@ export const sizes: readonly Size[] = [
   { name: 'copy-256KiB', length: 2 ** 18, isMoved: false },
   { name: 'copy-4MiB', length: 2 ** 22, isMoved: false },
   { name: 'move-256KiB', length: 2 ** 18, isMoved: true },
-  { name: 'move-32MiB', length: 2 ** 25, isMoved: true },
+  // V8 begins a full collection when a thread's buffers have grown by 64 MiB, which takes two of Quorate's or one of
+  // piscina's. Both libraries are below that threshold with the first size, and above it with the second.
+  { name: 'move-24MiB', length: 24 * 2 ** 20, isMoved: true },
+  { name: 'move-80MiB', length: 80 * 2 ** 20, isMoved: true },
 ];
 
 export function sizeOperation(size: Size, threads: number): Operation<TaskPool> {
