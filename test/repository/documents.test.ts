@@ -180,7 +180,7 @@ test('every metric that a page or an alert names exists', () => {
   const known = metrics();
   // SQL databases have tables with the same prefix, and a name that ends in `_` stands for several metrics.
   const unknownIn = (text: string): string[] =>
-    (text.match(/\bquorate_(?!migration_|unfinished_import)[a-z_]*[a-z]\b/g) ?? []).filter(
+    (text.match(/\bquorate_(?!migration_|unfinished_import|inbox\b|views\b)[a-z_]*[a-z]\b/g) ?? []).filter(
       (name) => !known.includes(name) && !known.includes(name.replace(/_(sum|count)$/, '')),
     );
   expect([...inAll(unknownIn), ...unknownIn(read('deploy/prometheus/alerts.yaml'))]).toEqual([]);

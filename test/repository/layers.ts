@@ -49,6 +49,7 @@ const benchCommands: Readonly<Record<string, readonly string[]>> = {
   cost: [],
   failover: [],
   groups: [],
+  inbox: ['actors', 'peers', 'postgres'],
   keys: [],
   limit: [],
   link: [],

@@ -253,6 +253,8 @@ describe('files', () => {
         'packages/simulation/test/duelling-odds.mocking.test.ts',
         'packages/simulation/test/own-protocol.threads.test.ts',
         'packages/simulation/test/production-modules.threads.test.ts',
+        'packages/web/test/embed/inbox/audit.postgres.test.ts',
+        'packages/web/test/embed/inbox/backlogs.postgres.test.ts',
       ],
     );
   });

@@ -27,7 +27,7 @@ export function addConsole(program: Command): void {
   dataCommand(program, 'console')
     .description('Watch a running cluster in a browser.')
     .option('--port <port>', 'the port of the page (default: a free one)', parsePort)
-    .option('--write', 'allow changes to keys, jobs, runs, messages and the leader')
+    .option('--write', 'allow changes to keys, jobs, runs, messages, the inbox and the leader')
     .addOption(demo.conflicts(['config', 'directory', 'timeout']))
     .option(
       '--algorithm <path>',

@@ -1,6 +1,12 @@
 /** `quorate schema`: prints the SQL that an instance on PostgreSQL runs at the first start, and after an update. */
 import type { Command } from 'commander';
 
+interface SchemaFlags {
+  readonly views: string;
+  readonly inbox: string;
+  readonly inboxOnly?: true;
+}
+
 const help = `
 Use it if the app's role may not create tables. Run the output as a role that
 may, and grant the app's role USAGE on the schema, and SELECT, INSERT, UPDATE
@@ -28,6 +34,13 @@ If a definition has a table, a function of yours creates its view for the app:
   GRANT SELECT, INSERT ON quorate_views._owner TO shop;
   GRANT EXECUTE ON FUNCTION quorate_views.keep_view_1 TO shop;
 
+The output ends with the inbox, which only the option inbox of embed needs. Its
+role also needs:
+  GRANT USAGE ON SCHEMA quorate_inbox TO shop;
+  GRANT SELECT, INSERT, UPDATE, DELETE
+    ON ALL TABLES IN SCHEMA quorate_inbox TO shop;
+  GRANT EXECUTE ON ALL ROUTINES IN SCHEMA quorate_inbox TO shop;
+
 Examples:
   quorate schema > quorate.sql
   quorate schema | psql --set ON_ERROR_STOP=1 "$OWNER_URL"`;
@@ -38,12 +51,16 @@ export function addSchema(program: Command): void {
     .description("Print the SQL that creates or updates Quorate's schema in PostgreSQL.")
     .argument('[name]', 'the option storage.postgres.schema', 'quorate')
     .option('--views <name>', 'the option storage.postgres.viewSchema', 'quorate_views')
+    .option('--inbox <name>', 'the option inbox.schema', 'quorate_inbox')
+    .option('--inbox-only', 'only the inbox, for the database of inbox.url')
     .addHelpText('after', help)
-    .action(async (name: string, flags: { readonly views: string }) => {
+    .action(async (name: string, flags: SchemaFlags) => {
       const { checkSchema } = await import('@quorate/storage/stores/postgres-options');
       const { schemaScriptFor } = await import('@quorate/cluster/store/format/schema-script');
-      process.stdout.write(
-        await schemaScriptFor(checkSchema('name', name), { views: checkSchema('--views', flags.views) }),
-      );
+      const { inboxScriptFor } = await import('@quorate/web/embed/inbox/inbox-schema');
+      const views = checkSchema('--views', flags.views);
+      const inbox = inboxScriptFor(checkSchema('--inbox', flags.inbox), flags.inboxOnly !== true);
+      const others = flags.inboxOnly ? [] : [await schemaScriptFor(checkSchema('name', name), { views })];
+      process.stdout.write([...others, inbox].join('\n'));
     });
 }

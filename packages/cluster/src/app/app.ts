@@ -10,7 +10,12 @@ import type { Clock, CodedError, NodeId } from '@quorate/core';
 import { type NodeRuntime, whenAborted } from '@quorate/core/internal';
 import { votersOf } from '../groups/cluster-status.ts';
 import { Connection } from '../groups/connection.ts';
-import { type HealthCheck, type OwnProcess, provideEnvironment } from '../groups/environment.ts';
+import {
+  type HealthCheck,
+  type Measure,
+  type OwnProcess,
+  provideEnvironment,
+} from '../groups/environment.ts';
 import { GroupClients } from '../groups/group-clients.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
 import type { HandOverStep } from '../groups/service-hand-over.ts';
@@ -57,6 +62,8 @@ export class App {
   readonly registry: ServiceRegistry;
   /** See `Environment.addHealthCheck`. */
   readonly healthChecks = new Set<HealthCheck>();
+  /** @internal See `Environment.addMetrics`. */
+  readonly measures = new Set<Measure>();
   readonly applyMarks = new ApplyMarks((group) => this.connection.named.nameOf(group));
   readonly #process: OwnProcess;
   readonly #cluster: ActorSource;
@@ -145,6 +152,10 @@ export class App {
       addHealthCheck: (check, signal) => {
         this.healthChecks.add(check);
         whenAborted(signal, () => this.healthChecks.delete(check));
+      },
+      addMetrics: (measure, signal) => {
+        this.measures.add(measure);
+        whenAborted(signal, () => this.measures.delete(measure));
       },
       moduleOf: (key) => this.modules.supplied.get(key),
       versionInForceOf: (name, options) => this.connection.named.versionInForceOf(name, options),

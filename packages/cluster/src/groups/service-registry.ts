@@ -4,6 +4,7 @@ import type { CallOptions } from '@quorate/consensus/client/waiting-call';
 import type { ServiceResource } from '@quorate/consensus/format/client-list';
 import { onAbort } from '@quorate/core/internal';
 import type { OwnProcess } from './environment.ts';
+import type { MetricFamily } from './metric-family.ts';
 import type { ActorSource, ServiceActors } from './service-actor.ts';
 import type { HandOverStep } from './service-hand-over.ts';
 
@@ -77,14 +78,6 @@ export interface NeededFile {
 
 /** @param saved the bytes that `snapshot` of the group's state machine gave */
 type NeededFiles = (saved: AsyncIterable<Uint8Array>) => AsyncIterable<NeededFile>;
-
-/** A metric of a library. Its name gets the prefix `quorate_`. */
-export interface MetricFamily {
-  readonly name: string;
-  readonly type: 'counter' | 'gauge';
-  readonly help: string;
-  readonly samples: readonly (readonly [labels: Record<string, string>, value: number, suffix?: string])[];
-}
 
 type Parts = Required<Omit<ServiceDefinition, 'name'>>;
 

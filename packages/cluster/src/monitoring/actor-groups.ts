@@ -7,7 +7,7 @@ import {
   type ReplicaPosition,
   surveyedGroupsMax,
 } from '@quorate/consensus/format/node-message';
-import type { MetricFamily } from '../groups/service-registry.ts';
+import type { MetricFamily } from '../groups/metric-family.ts';
 import type { Observer } from './observer.ts';
 
 /** By name, from the replica that has applied most. */

@@ -5,8 +5,8 @@ import type { CallOptions } from '@quorate/consensus/client/waiting-call';
 import type { NodeMetrics, OperationMetrics } from '@quorate/consensus/format/node-message';
 import type { App } from '../app/app.ts';
 import { environmentOf } from '../groups/environment.ts';
+import type { MetricFamily } from '../groups/metric-family.ts';
 import type { ActorSource } from '../groups/service-actor.ts';
-import type { MetricFamily } from '../groups/service-registry.ts';
 import { actorMetrics, actorTotalsOf, shownNameOf } from './actor-groups.ts';
 import type { ClusterMetrics, Verdicts } from './cluster-monitor.ts';
 import { observerOf } from './observer.ts';
@@ -18,7 +18,7 @@ type Sample = MetricFamily['samples'][number];
 /** The metrics of the libraries. Most need a quorum, and are left out without one. */
 export async function librariesText(
   cluster: ActorSource,
-  { registry, connection, traffic }: App,
+  { registry, connection, traffic, measures: ofProcess }: App,
   options: CallOptions & { readonly timeoutMs: number },
 ): Promise<string> {
   const measures = registry.all('metrics');
@@ -26,11 +26,13 @@ export async function librariesText(
   const calls = actorCallsText(traffic, cluster.clock.nowMs());
   if (measures.size === 0) return calls;
   const deadlineMs = cluster.clock.nowMs() + options.timeoutMs;
+  const own = Array.from(ofProcess, (measure) => measure(options).catch(() => []));
   const existing = await connection.named.refresh(options).catch(() => []);
   const rest = { ...options, timeoutMs: Math.max(1, deadlineMs - cluster.clock.nowMs()) };
   const ofApp = existing.filter(({ key }) => !registry.all('stateMachine').has(key));
   const { rowCatalog } = environmentOf(cluster);
   const measured = await Promise.allSettled([
+    ...own,
     ...existing.map(({ name }) => measures.get(name)?.(cluster, rest)),
     Promise.all([
       actorTotalsOf(ofApp, observerOf(cluster), rest.timeoutMs),

@@ -1,7 +1,7 @@
 /** What the health and the metrics say of the runs of workflows that need attention. */
 
 import type { TroubledRuns } from '@quorate/consensus/format/node-message';
-import type { MetricFamily } from '../groups/service-registry.ts';
+import type { MetricFamily } from '../groups/metric-family.ts';
 
 /** They are no problems, because a rollout waits for the health `ok`, and it takes a rollout to heal a stuck run. */
 export function runWarnings(workflows: readonly TroubledRuns[]): string[] {

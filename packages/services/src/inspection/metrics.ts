@@ -2,7 +2,7 @@
 
 import { environmentOf } from '@quorate/cluster/groups/environment';
 import type { GroupSource } from '@quorate/cluster/groups/group-source';
-import type { MetricFamily } from '@quorate/cluster/groups/service-registry';
+import type { MetricFamily } from '@quorate/cluster/groups/metric-family';
 import type { CallOptions } from '@quorate/consensus';
 import { Call } from '../client/call.ts';
 import type { ServiceGroup } from '../client/service-group.ts';

@@ -1,6 +1,7 @@
 /**
- * The views for groups, actors, workflows, keys, locks, jobs and files. The page holds one page of one of them at a time, and
- * keeps loading it. The filter is in the URL and the page number in the history's state, so that Back returns to both.
+ * The views for groups, actors, workflows, keys, locks, jobs, the inbox and files. The page holds one page of one of them at a
+ * time, and keeps loading it. The filter is in the URL and the page number in the history's state, so that Back returns to
+ * both.
  */
 import { perform } from './actions.ts';
 import { renderEach } from './children.ts';
@@ -17,6 +18,7 @@ export const filterLabels: ReadonlyMap<string, string> = new Map([
   ['keys', 'Key begins with'],
   ['locks', 'Name begins with'],
   ['jobs', 'Queue'],
+  ['inbox', 'Name'],
   ['files', 'Path begins with'],
 ]);
 

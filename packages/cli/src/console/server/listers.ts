@@ -1,7 +1,8 @@
-/** The pages for groups, actors, workflows, keys, locks, jobs and files, as tables of at most 50 rows. */
+/** The pages for groups, actors, workflows, keys, locks, jobs, the inbox and files, as tables of at most 50 rows. */
 import type { Cluster } from '@quorate/cluster';
 import type { ListedLock } from '@quorate/services';
 import { type ListedRange, Listings } from '@quorate/services/internal';
+import type { InboxEntries } from '@quorate/web/embed/inbox/inbox-entries';
 import { typedJson } from '../../data/typed-json.ts';
 import { bytesText } from '../../layout.ts';
 import { shortened, timeText, whole } from '../../short-text.ts';
@@ -10,6 +11,7 @@ import { actorsPage, rowTables } from './actors-page.ts';
 import { code, limit, number, offsetOf } from './columns.ts';
 import type { GroupList } from './groups.ts';
 import type { Lister } from './http.ts';
+import { inboxPage } from './inbox-page.ts';
 import { jobsPage } from './jobs-page.ts';
 import { workflowsPage } from './workflows-page.ts';
 
@@ -20,6 +22,7 @@ export function listersOf(
   cluster: Cluster,
   groups: GroupList,
   canWrite: boolean,
+  inboxEntries: InboxEntries | undefined,
 ): ReadonlyMap<string, Lister> {
   const listings = new Listings(cluster, { timeoutMs: 10_000 });
   const offered = (buttons: readonly Button[]): readonly Button[] => (canWrite ? buttons : []);
@@ -65,7 +68,8 @@ export function listersOf(
   const actors: Lister = (parameters) => actorsPage(source, parameters);
   const workflows: Lister = (parameters) => workflowsPage(source, parameters);
   const jobs: Lister = (parameters) => jobsPage(source, parameters);
-  return new Map(Object.entries({ groups: groupsPage, actors, workflows, keys, locks, jobs, files }));
+  const inbox: Lister = (parameters) => inboxPage(inboxEntries, canWrite, parameters);
+  return new Map(Object.entries({ groups: groupsPage, actors, workflows, keys, locks, jobs, inbox, files }));
 }
 
 function rangeOf(parameters: URLSearchParams): ListedRange {

@@ -2,6 +2,7 @@
 import type { Cluster } from '@quorate/cluster';
 import { observerOf } from '@quorate/cluster/monitoring/observer';
 import { pause } from '@quorate/core/internal';
+import type { InboxEntries } from '@quorate/web/embed/inbox/inbox-entries';
 import { shortened } from '../../short-text.ts';
 import type { Member, Overview, Sample } from '../page/messages.ts';
 import { type Actions, changesOf } from './changes.ts';
@@ -25,6 +26,7 @@ export interface Subject extends Pick<Overview, 'title' | 'mode' | 'latencyNames
   readonly cluster: Cluster;
   readonly feed: Feed;
   readonly sampleEveryMs: number;
+  readonly inbox?: InboxEntries | undefined;
   /** In addition to those of `--write`. */
   readonly actions: Actions;
   /** Actions that take effect as they begin, and so come before the events that they cause. */
@@ -92,7 +94,7 @@ export async function serveConsole(subject: Subject, { port, signal, onListening
   using server = await listen(
     {
       subscribe: (listener) => feed.subscribe(listener),
-      listers: listersOf(cluster, groups, canWrite),
+      listers: listersOf(cluster, groups, canWrite, subject.inbox),
       perform: canWrite
         ? performer({ ...changesOf(cluster), ...subject.actions }, subject.faults ?? {}, feed)
         : undefined,

@@ -1,0 +1,20 @@
+import { defineRejection } from 'quorate';
+import { defineDurableActor } from 'quorate/services';
+
+export const Cancelled = defineRejection('CANCELLED');
+
+export default defineDurableActor({
+  state: { clinic: '', cents: 0, status: 'booked', invoice: 0, notes: '' },
+  methods: {
+    book({ state }, clinic: string, cents: number) {
+      Object.assign(state, { clinic, cents });
+    },
+    invoiced({ state }, number: number) {
+      if (state.status === 'cancelled') throw new Cancelled('The appointment was cancelled.');
+      Object.assign(state, { status: 'invoiced', invoice: number });
+    },
+    mark({ state }, status: 'paid' | 'cancelled') {
+      state.status = status;
+    },
+  },
+});

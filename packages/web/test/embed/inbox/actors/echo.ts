@@ -1,0 +1,3 @@
+import { defineTask } from '@quorate/services';
+
+export default defineTask((input: unknown) => input);
