@@ -97,12 +97,21 @@ export const promises: Record<string, (here: Wallets, there: Wallets) => Promise
 
   async 'nothing may change an actor after its removal'(here, there) {
     for (const id of ['gone/a', 'gone/b']) await here.at(id, patient).add(40);
-    for (const what of ['method', 'caught', 'state', 'timer', 'entry'] as const)
+    for (const what of ['method', 'touch', 'caught', 'state', 'timer', 'entry'] as const)
       await expect(
         there.transact(['gone/a', 'gone/b'], keyed('gone')).afterRemoval(what),
         what,
       ).rejects.toMatchObject(misused('the actor "gone/a" after its remove()'));
     expect(await centsOf(here, 'gone/a', 'gone/b')).toEqual([40, 40]);
+  },
+
+  async 'a state that cannot be stored or indexed is blamed on its own actor'(here) {
+    for (const what of ['state', 'index'] as const)
+      await expect(
+        here.transact(['spoilt/a', 'spoilt/b', 'spoilt/c'], patient).spoil(what),
+        what,
+      ).rejects.toMatchObject(misused(`actor "spoilt/b", the ${what} `));
+    expect(await idsIn(here, 'spoilt/')).toEqual([]);
   },
 
   async 'no name of a method reaches a transaction'(here) {

@@ -53,11 +53,15 @@ export default defineDurableActor({
     signUp([one]) {
       this.touch(one);
     },
-    afterRemoval([one, other], /** @type {'method' | 'caught' | 'state' | 'timer' | 'entry'} */ what) {
+    afterRemoval(
+      [one, other],
+      /** @type {'method' | 'touch' | 'caught' | 'state' | 'timer' | 'entry'} */ what,
+    ) {
       this.add(other, -1);
       if (what === 'state') this.drop(one);
       else one.remove();
       if (what === 'method') this.add(one, 1);
+      if (what === 'touch') this.touch(one);
       if (what === 'state') one.state.cents += 1;
       if (what === 'timer') one.setTimer('interest', 0);
       if (what === 'entry') one.collections.lines.set('late', 1);
@@ -74,6 +78,9 @@ export default defineDurableActor({
         if (declines) throw new Declined('No.');
         return this.add(spare, -cents);
       }
+    },
+    spoil([_, second], /** @type {'state' | 'index'} */ what) {
+      Object.assign(second.state, what === 'state' ? { notes: () => 0 } : { cents: {} });
     },
     fill(all, /** @type {number} */ entries, /** @type {number} */ bytes) {
       for (const { collections } of all)
