@@ -123,6 +123,14 @@ export async function openLoad(
     assert.equal(await post(), await post());
   }
 
+  /** Neither the holder of its key nor its absent room may leave anything behind. */
+  async function transactTwice(idempotencyKey) {
+    const ids = ['annex', 'annex count', `absent/${idempotencyKey}`];
+    const post = () => rooms.transact(ids, { ...patient, idempotencyKey }).postCounted('hello');
+    const [line, count] = await post();
+    assert.deepEqual([count, ...(await post())], [line, line, line]);
+  }
+
   /** @returns whether the task ran on an event loop */
   async function waitInJob(waitMs) {
     // Without `keepMs`, these small jobs would slowly replace the large ones with which `fill` has filled the history,
@@ -173,7 +181,7 @@ export async function openLoad(
     },
     async posts(id) {
       // A key of an interrupted round could expire between the two calls, so each process has its own.
-      await all(10, (at) => postTwice(`${process.pid}/${id}/${at}`));
+      await all(10, (at) => (at < 7 ? postTwice : transactTwice)(`${process.pid}/${id}/${at}`));
       assert.ok((await rooms.at('lobby', patient).count()) <= keptLines);
     },
     pages: (id) => all(3, (at) => openPage(`${process.pid}-${id}-${at}`, id)),

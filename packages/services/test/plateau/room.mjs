@@ -15,4 +15,11 @@ export default defineDurableActor({
     },
     count: ({ collections: { lines } }) => lines.size,
   },
+  transactions: {
+    /** The second room counts the lines. Any further room is only read, and stays absent. */
+    postCounted([room, counter], text) {
+      counter.state.last += 1;
+      return [this.post(room, text), counter.state.last];
+    },
+  },
 });
