@@ -102,6 +102,25 @@ test('the due timer of a further actor runs even if the outbox is full', () => {
   expect(decoded(log.run(transaction(['a', 'b'], 'rings'))[0] as StoredValue)).toEqual([0, 1]);
 });
 
+test('while the outbox is full, one entry refuses all transactions and calls of an actor', () => {
+  const log = new Log([
+    defineDurableActor({
+      state: 0,
+      methods: { mail: ({ send }, bytes: number) => send('right', 'a')['read']?.(new Uint8Array(bytes)) },
+      transactions: {
+        post([_, second]) {
+          this.mail(second, 1e5);
+        },
+      },
+    }),
+  ]);
+  for (const bytes of [1e6, 1e5]) while (!log.run(call('other', 'mail', bytes))[0]);
+  const post = transaction(['a', 'b'], 'post');
+  expect(log.apply(log.prepare(0, post, post, call('a', 'mail', 1e5)))).toMatchObject(
+    Array(3).fill({ message: expect.stringContaining('too many messages') }),
+  );
+});
+
 test('every actor is migrated first', () => {
   const code = { methods: { touch: () => undefined } };
   const log = new Log([
