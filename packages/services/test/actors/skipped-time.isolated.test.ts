@@ -101,6 +101,19 @@ test.each(oneInCi([2, 3]))('the week also passes under the faults of the seed %i
   });
 });
 
+test('the clocks that a seed has set apart agree again, unlike those that the test has', async () => {
+  await simulate({ faults: ['jump-clock'], calm: ['clocks'] }, async (cluster) => {
+    const signups = await DurableActors.open(cluster, 'signup', signup, patient);
+    await cluster.sleep(120_000);
+    cluster.faults.stop();
+    await signups.at('ada').start('broken');
+    cluster.faults.jumpClock('a', dayMs);
+    cluster.faults.jumpClock('b', -dayMs);
+    await cluster.sleep(10_000);
+    await expect(signups.at('bob').start('broken')).rejects.toMatchObject({ code: 'ERR_NO_QUORUM' });
+  });
+});
+
 test('it stops at schedules, delayed jobs and long sleeps, and waits for a slow task', async () => {
   await simulate({}, async (cluster) => {
     const seen: string[] = [];
