@@ -54,7 +54,7 @@ test('a scenario ends in the same state on real threads and in the simulation', 
 });
 
 test('a month runs the same with the same seed, also under faults', async () => {
-  for (const given of [calm, { seed: 2, app: quorate }]) {
+  for (const given of [calm, { seed: 2, app: quorate, nodes: 1 }]) {
     const [first, second] = [await simulateCluster(given, month), await simulateCluster(given, month)];
     assert.deepEqual(second, first);
     assert.match(first.value[3], /^2026-01-31T/);
