@@ -1,5 +1,6 @@
 // @module-tag slow
 /** The code of the guide on queries. */
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -95,6 +96,16 @@ test('a user can neither take over nor close the ticket of another', async () =>
   await expect(other.close()).rejects.toMatchObject(refused);
   await own.close();
   expect(await actors.ticket.get('g1')).toMatchObject({ owner: 'grace', title: 'No paper', isOpen: false });
+});
+
+test('a backup is an export of the tickets, as the guide on tables shows', async () => {
+  await create('eve', 2);
+  await (await quorate.open()).cluster.backup(join(app, 'export'));
+  const command = 'actors ticket --directory export --json --limit 1000000'.split(' ');
+  const output = execFileSync(process.execPath, [join(root, 'packages/cli/bin/quorate.js'), ...command]);
+  const { items, hasMore } = JSON.parse(`${output}`).actors;
+  expect([idsOf(items), hasMore]).toEqual([expect.arrayContaining(idsFor('eve', 2)), false]);
+  expect(items).toContainEqual(expect.objectContaining({ state: expect.objectContaining({ owner: 'eve' }) }));
 });
 
 test('an email address goes to one user', async () => {

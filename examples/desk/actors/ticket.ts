@@ -16,6 +16,11 @@ export default defineDurableActor({
     byOwner: ['owner', 'isOpen', 'createdMs'],
     byWord: ['owner', 'words', 'createdMs'],
   },
+  table: {
+    owner: 'text',
+    isOpen: { type: 'boolean', as: 'is_open' },
+    createdMs: { type: 'timestamptz', as: 'created_at' },
+  },
   methods: {
     create({ state, nowMs }, owner: string, title: string) {
       if (state.owner !== '') throw new Refused('This ticket exists.');

@@ -24,6 +24,7 @@ process.env['DATABASE_URL'] = server.url;
 const { db } = await import('./db.ts');
 const { invoice } = await import('./invoice.ts');
 const { quorate } = await import('./quorate.ts');
+const { unpaid } = await import('./unpaid.ts');
 await db.execute(
   'create table invoices (number int primary key, appointment text not null, paid boolean not null default false)',
 );
@@ -43,6 +44,22 @@ test('an invoice marks its appointment, unless its number is taken', async () =>
   await expect(invoice('a2', 17)).rejects.toThrow();
   expect(await actors.appointment.get('a1')).toMatchObject({ status: 'invoiced', invoice: 17 });
   expect(await actors.appointment.get('a2')).toBeUndefined();
+});
+
+test('SQL and Drizzle join the appointments, and an analyst reads only their columns', async () => {
+  const { actors } = await quorate.open();
+  for (const [at, cents] of [4_000, 2_500].entries()) {
+    await actors.appointment.at(`n${at}`).book('north', cents);
+    await invoice(`n${at}`, 30 + at);
+  }
+  await eventually(async () => expect(await unpaid()).toContainEqual({ clinic: 'north', cents: 6_500 }));
+  expect((await server.sql(sqlWith('join quorate_views'))).split('\n')).toContain('30|north|4000|invoiced');
+  const asAnalyst = (text: string) => server.sql('set role analyst', text);
+  await server.sql('create role analyst', sqlWith('to analyst'));
+  expect(await asAnalyst("select * from quorate_views.appointment where id = 'n1'")).toBe(
+    'n1|north|2500|invoiced|',
+  );
+  await expect(asAnalyst('table quorate_inbox.entries')).rejects.toThrow('permission denied');
 });
 
 test('a rejection reaches the caller of delivered', async () => {

@@ -5,6 +5,7 @@ export const Cancelled = defineRejection('CANCELLED');
 
 export default defineDurableActor({
   state: { clinic: '', cents: 0, status: 'booked', invoice: 0, notes: '' },
+  table: { clinic: 'text', cents: 'integer', status: 'text' },
   methods: {
     book({ state }, clinic: string, cents: number) {
       Object.assign(state, { clinic, cents });

@@ -16,6 +16,8 @@ function codeOf(...paths: string[]): string {
 
 test('an app without rows loads none of their code', () => {
   const marks = ['actor_states', 'connectionsDefault', 'RoundQueue', 'namesOfLog'];
+  // Nor does one whose definitions have no table load what keeps tables and views.
+  const tableMarks = ['keep_view_1', 'ColumnRules'];
   const marksIn = (code: string) => marks.filter((mark) => code.includes(mark));
   expect(
     marksIn(codeOf('cluster/dist/index', 'services/dist/index', 'cluster/dist/store/node/store-actor')),
@@ -29,4 +31,13 @@ test('an app without rows loads none of their code', () => {
       ),
     ),
   ).toEqual(marks);
+  const hasTableMark = (...paths: string[]) => tableMarks.map((mark) => codeOf(...paths).includes(mark));
+  expect(
+    hasTableMark(
+      'services/dist/index',
+      'cluster/dist/store/rows/node-rows',
+      'services/dist/actors/rows/home',
+    ),
+  ).not.toContain(true);
+  expect(hasTableMark('services/dist/actors/caller/table-keeper')).not.toContain(false);
 });

@@ -27,7 +27,7 @@ const quietLockFailures = 4;
 /** With another default of the role, a transaction would not see what it has waited for. */
 const readCommitted = 'SET TRANSACTION ISOLATION LEVEL READ COMMITTED;';
 const dayMs = 86_400_000;
-const [lockNotAvailable, insufficientPrivilege] = ['55P03', '42501'];
+const [lockNotAvailable, insufficientPrivilege, undefinedTable] = ['55P03', '42501', '42P01'];
 
 export class TableView {
   /** Whether the routines of the rows can keep a table. */
@@ -68,9 +68,9 @@ export class TableView {
     const { postgres, owner } = this.#parts;
     const schema = this.#schema;
     return this.#attempt(async (database) => {
-      const [[revision] = []] = await database.select(
-        `SELECT ${revisionIn('prosrc')} FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace
-          WHERE nspname = $1 AND proname = 'actor_exchange_1'`,
+      const [[revision, mayCreate] = []] = await database.select(
+        `SELECT ${revisionIn('prosrc')}, has_schema_privilege(n.oid, 'CREATE')::text
+          FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE nspname = $1 AND proname = 'actor_exchange_1'`,
         [postgres.schema],
       );
       this.hasRoutines = Number(revision) >= revisionMin;
@@ -78,7 +78,8 @@ export class TableView {
         throw new Error(
           'the routines are those of an earlier release. Let their owner run the SQL of `quorate schema`',
         );
-      await database.select(`${readCommitted} ${viewSchemaSql(schema)}`);
+      // The routines run as their creator, who needs this right too.
+      if (mayCreate === 'true') await database.select(`${readCommitted} ${viewSchemaSql(schema)}`);
       await requireOwner(database, { schema, owner, option: 'storage.postgres.viewSchema' });
       this.#isPrepared = true;
       if (this.#hasFailedToPrepare) this.#problem = undefined;
@@ -131,7 +132,9 @@ export class TableView {
       this.#isPrepared = false;
       this.#hasFailedToPrepare = !wasPrepared;
       const cause = code === lockNotAvailable ? 'a long transaction reads it' : messageOf(error);
-      const advice = code === insufficientPrivilege ? '. See `quorate help schema`' : '';
+      const advice = [insufficientPrivilege, undefinedTable].includes(code)
+        ? '. See `quorate help schema`'
+        : '';
       this.#problem = `the view ${this.#schema}.${name} is not as the code declares it (${cause}${advice})`;
       if (!hasCode(error, 'ERR_FOREIGN_DATA')) warn(this.#problem);
       return error;

@@ -1,4 +1,4 @@
-/** Compares `actor_store_1` with `commit-model.ts` after each commit. No instance runs, so the seed decides every conflict. */
+/** Compares `actor_commit_1` with `commit-model.ts` after each commit. No instance runs, so the seed decides every conflict. */
 import { inspect } from 'node:util';
 import { seededRandom } from '@quorate/core';
 import pg from 'pg';
@@ -12,7 +12,7 @@ import type { PrefixLink } from '../../../src/store/rows/prefix-link.ts';
 import { PrefixRows } from '../../../src/store/rows/prefix-rows.ts';
 import { settings } from '../../../src/store/rows/sql/dialect.ts';
 import { parkedDueMin } from '../../../src/store/rows/sql/parking.ts';
-import { type Commit, CommitModel } from './commit-model.ts';
+import { type Commit, CommitModel, tableHead } from './commit-model.ts';
 import { drawCommit, firstKinds } from './drawn-commits.ts';
 
 const seeds = Array.from({ length: 12 }, (_, at) => at + 1);
@@ -23,6 +23,7 @@ let session: pg.Client;
 /** It only holds locks, as another commit would. */
 let rival: pg.Client;
 let tables: string[];
+let commits = 0;
 
 beforeAll(async () => {
   server = await RealPostgres.start('fsync=off');
@@ -44,7 +45,7 @@ afterAll(async () => {
   await server?.stop();
 });
 
-async function resetTo({ tables: { kinds }, sequences }: CommitModel): Promise<void> {
+async function resetTo({ tables: { kinds, entries }, sequences }: CommitModel): Promise<void> {
   const restarts = Object.keys(sequences).map(
     (name) => `SELECT setval('quorate.actor_${name}_number_seq', 1, false)`,
   );
@@ -53,6 +54,12 @@ async function resetTo({ tables: { kinds }, sequences }: CommitModel): Promise<v
     'INSERT INTO quorate.actor_kinds SELECT * FROM json_populate_recordset(NULL::quorate.actor_kinds, $1)',
     [JSON.stringify(kinds)],
   );
+  // Only one of the app's definitions has a table.
+  entries.push({ kind: 3, ...tableHead });
+  await session.query('INSERT INTO quorate.actor_entries VALUES (0, 3, $1, $2)', [
+    bytea(tableHead.key),
+    bytea(tableHead.value),
+  ]);
 }
 
 /** Encodes the batch as an instance does, and passes it to the routine without the admission. */
@@ -61,8 +68,8 @@ async function store({ batch, writer, delayMs, locked }: Commit) {
   const send = async ({ request, bytes }: Statement): Promise<unknown> => {
     ({ version } = request as { version: number });
     const askedMs = delayMs === 0 ? Number.MAX_SAFE_INTEGER : 0;
-    const given = [writer, JSON.stringify({ ...request, askedMs }), bytes];
-    return (await session.query('SELECT quorate.actor_store_1($1, $2, $3) AS lost', given)).rows[0].lost;
+    const given = [{ home: 9, writer, number: ++commits }, JSON.stringify({ ...request, askedMs }), bytes];
+    return (await session.query('SELECT quorate.actor_commit_1($1, $2, $3) AS lost', given)).rows[0].lost;
   };
   const link = { send } as PrefixLink;
   await rival.query('BEGIN');
@@ -105,10 +112,13 @@ function decoded(column: string, value: unknown): unknown {
 const leftOut: Readonly<Record<string, string>> = { defaults: 'field_hash', turns: 'until' };
 
 async function storedRows(): Promise<Record<string, readonly object[]>> {
-  const lists = tables.map(
-    (name) =>
-      `'${name}', ARRAY(SELECT to_jsonb(t) - '{${leftOut[name] ?? ''}}'::text[] FROM quorate.actor_${name} t)`,
-  );
+  // The proofs of the commits are no data of the actors.
+  const lists = tables
+    .filter((name) => name !== 'commits' && name !== 'writers')
+    .map(
+      (name) =>
+        `'${name}', ARRAY(SELECT to_jsonb(t) - '{${leftOut[name] ?? ''}}'::text[] FROM quorate.actor_${name} t)`,
+    );
   const { rows } = await session.query({
     name: 'tables',
     text: `SELECT json_build_object(${lists.join()})::text AS json`,

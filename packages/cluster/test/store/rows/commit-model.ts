@@ -1,6 +1,7 @@
 /** What one commit does to the tables of actors. The rows have the columns of their tables, with bytes as strings. */
 import type { RowBatch } from '../../../src/store/format/actor-rows.ts';
 import type { RowContents } from '../../../src/store/format/row-contents.ts';
+import { tableIdentity } from '../../../src/store/format/row-indexes.ts';
 import { claimMs } from '../../../src/store/rows/sql/dialect.ts';
 import { parkedDueMin } from '../../../src/store/rows/sql/parking.ts';
 
@@ -66,6 +67,14 @@ export interface Commit {
   /** The actors whose rows another commit has locked. */
   readonly locked: readonly string[];
 }
+
+/** The table of a kind takes the records with this shape for whole ones. */
+export const presentShape = 'theShape';
+export const tableHead = {
+  collection: 0,
+  key: `\0${tableIdentity}`,
+  value: `\x01${'\0\0\0\x01'.repeat(3)}${presentShape}`,
+};
 
 /** Whether a row has these values. */
 export function having<Row>(values: Partial<NoInfer<Row>>): (row: Row) => boolean {
@@ -198,12 +207,25 @@ export class CommitModel {
   #change(kind: number, change: RowBatch['changes'][number], version: number): void {
     const { id, tag, migrations } = change;
     const before = remove(this.tables.states, { kind, id });
-    if (change.isRemoved) return;
+    if (change.isRemoved) return this.#putRow(kind, change);
     const looksSame =
       change.state === undefined && !change.changesCollections && migrations === before?.migrations;
     const revision = looksSame ? before.revision : version;
     const [timers, state] = [change.timers ?? before?.timers ?? '', change.state ?? before?.state ?? ''];
     this.tables.states.push({ kind, id, version, tag, revision, migrations, timers, state });
+    if (!looksSame) this.#putRow(kind, change);
+  }
+
+  /** Each actor has its writer's record, or an empty one. It is stale unless that has the present shape. */
+  #putRow(kind: number, { id, isRemoved, indexed }: RowBatch['changes'][number]): void {
+    const { entries } = this.tables;
+    if (!entries.some(having({ kind, ...tableHead }))) return;
+    const placeOf = (part: string) => ({ kind, collection: 0, key: `\x01${tableIdentity}${part}${id}` });
+    for (const part of ['a', 's']) remove(entries, placeOf(part));
+    if (isRemoved) return;
+    const value = indexed?.[0]?.slice(tableIdentity.length) ?? `${'\0'.repeat(9)}{}`;
+    entries.push({ ...placeOf('a'), value });
+    if (!value.startsWith(presentShape, 1)) entries.push({ ...placeOf('s'), value: '' });
   }
 
   #write(kind: number, { id, name, entries: written }: RowContents['written'][number]): void {

@@ -1,7 +1,8 @@
 /** Draws commits with every kind of effect. There are few names, so that they meet the rows of earlier commits. */
 import { createHash } from 'node:crypto';
 import type { Random } from '@quorate/core';
-import { type Commit, type CommitModel, having, type Tables } from './commit-model.ts';
+import { tableIdentity } from '../../../src/store/format/row-indexes.ts';
+import { type Commit, type CommitModel, having, presentShape, type Tables } from './commit-model.ts';
 
 /** The name `later` is unknown in the app's cluster until a message is sent to it. */
 export function firstKinds(): Tables['kinds'] {
@@ -63,7 +64,34 @@ export function drawCommit(model: CommitModel, random: Random, nowMs: number): C
     const [timers, state] = [maybe(bytes()), maybe(bytes())];
     const [tag, migrations] = [random.below(2 ** 30), random.chance(0.2) ? 1 : 0];
     const link = maybe(random.below(2), 0.4);
-    batch.changes.push({ id, base, tag, migrations, timers, state, isRemoved, changesCollections, link });
+    // A transaction that has only read an actor checks it by a linked change without any effect.
+    if (link !== undefined && row !== undefined && random.chance(0.3)) {
+      batch.changes.push({
+        id,
+        base,
+        link,
+        tag: row.tag,
+        migrations: row.migrations,
+        isRemoved: false,
+        timers: undefined,
+        state: undefined,
+      });
+      return;
+    }
+    const shape = pick([presentShape, presentShape, 'oldShape', '\0'.repeat(8)]);
+    const indexed = maybe([`${tableIdentity}\0${shape}{"key":${random.below(2)}}`], 0.8);
+    batch.changes.push({
+      id,
+      base,
+      tag,
+      migrations,
+      timers,
+      state,
+      isRemoved,
+      changesCollections,
+      link,
+      indexed,
+    });
 
     for (const key of some(entryKeys, 0.05))
       batch.keys.push({ id, key, expires: pick([time(), -500]), answer: bytes() });

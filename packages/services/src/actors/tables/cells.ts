@@ -1,7 +1,22 @@
 /** Converts the values of fields to JSON that PostgreSQL can certainly cast to the type of a column, without any loss. */
 import { types } from 'node:util';
 import { packState, unpackState } from '../packed-state.ts';
-import type { ColumnType } from './columns.ts';
+
+/** What a field may hold for each SQL type, besides null and undefined. */
+export interface ColumnValues {
+  text: string;
+  boolean: boolean;
+  integer: number | bigint;
+  bigint: number | bigint;
+  numeric: number | bigint | string;
+  float8: number;
+  date: string;
+  timestamptz: Date | number | string;
+  jsonb: unknown;
+}
+
+/** The SQL type of a column in the option `table` of {@link defineDurableActor}. */
+export type ColumnType = keyof ColumnValues;
 
 /** Undefined stands for a value that does not fit. */
 export type Cell = string | undefined;

@@ -1,26 +1,10 @@
 /** The option `table`, and its checks. */
 import { invalid } from '../../format/limits.ts';
-import { cellOf, converters } from './cells.ts';
-
-/** What a field may hold for each SQL type, besides null and undefined. */
-interface ColumnValues {
-  text: string;
-  boolean: boolean;
-  integer: number | bigint;
-  bigint: number | bigint;
-  numeric: number | bigint | string;
-  float8: number;
-  date: string;
-  timestamptz: Date | number | string;
-  jsonb: unknown;
-}
-
-/** The SQL type of a column in the option `table` of {@link defineDurableActor}. */
-export type ColumnType = keyof ColumnValues;
+import { type ColumnType, type ColumnValues, cellOf, converters } from './cells.ts';
 
 type TypeFor<Value> = {
   [Type in ColumnType]: [NonNullable<Value>] extends [ColumnValues[Type]] ? Type : never;
-}[ColumnType];
+}[keyof ColumnValues];
 
 /** For each field that SQL may read, the type of its column. `as` gives the column another name than the field. */
 export type TableOptions<State> = {

@@ -20,7 +20,6 @@ import { type Index, sinceNameOf, valuesIn } from '../indexes/declared-index.ts'
 import { isDeclaredAgain } from '../indexes/index-head.ts';
 import type { Defaults } from '../replicated/defaults.ts';
 import { type Bytes, bytesFrom, fromU32 } from '../replicated/pages/bytes.ts';
-import { overLimit } from '../turn-size.ts';
 import { type Cell, cellOf, converters } from './cells.ts';
 import { type Column, columnsOf } from './columns.ts';
 
@@ -192,21 +191,17 @@ export class Table implements Index {
     if (at < 0) return;
     const { field, name, type } = this.columns[at] as Column;
     if (cellOf(type, values[at]) === undefined)
-      throw overLimit(
-        invalid(
-          `state.${field}`,
-          values[at],
-          `${converters[type][1]}, because the column ${name} has the type ${type}`,
-        ),
+      throw invalid(
+        `state.${field}`,
+        values[at],
+        `${converters[type][1]}, because the column ${name} has the type ${type}`,
       );
     const allowed = `at most ${rowBytesMax} bytes in all columns of the table`;
-    throw overLimit(
-      invalid(
-        `state.${field}`,
-        undefined,
-        allowed,
-        `state.${field} is too large: an actor may have ${allowed}`,
-      ),
+    throw invalid(
+      `state.${field}`,
+      undefined,
+      allowed,
+      `state.${field} is too large: an actor may have ${allowed}`,
     );
   }
 }

@@ -34,8 +34,8 @@ function migrationOf([step, field]) {
 /** @param {URL | string} url */
 export function definitionAt(url) {
   const query = decodeURIComponent(new URL(url).search.slice(1));
-  const { state = {}, table, migrations = [], isPrevious } = JSON.parse(query || '{}');
-  const options = { state, methods, timers, migrations: migrations.map(migrationOf) };
+  const { state = {}, table, indexes = {}, migrations = [], isPrevious } = JSON.parse(query || '{}');
+  const options = { state, indexes, methods, timers, migrations: migrations.map(migrationOf) };
   return defineDurableActor(isPrevious ? options : { ...options, table, transactions });
 }
 

@@ -1,14 +1,15 @@
 /** Instances with a release of `item.mjs`, and the SQL that reads their view. */
 import type { Cluster } from '@quorate/cluster';
 import type { DurableActors } from '@quorate/services';
-import { expect } from 'vitest';
-import { onRows, patient, type RealPostgres, type Site } from '../site.ts';
+import { expect, vi } from 'vitest';
+import { onRows, open, patient, type RealPostgres, type Site } from '../site.ts';
 
 export type Fields = Record<string, unknown>;
 
 export interface Release {
   readonly state: Fields;
   readonly table?: Fields | undefined;
+  readonly indexes?: Readonly<Record<string, readonly string[]>>;
   readonly migrations?: readonly (readonly [step: 'nothing' | 'double' | 'round', field: string])[];
   /** Whether the previous release of Quorate runs it. */
   readonly isPrevious?: boolean;
@@ -45,6 +46,16 @@ export function itemModule(release: Release): URL {
 
 export const soon = { timeout: patient.timeoutMs, interval: 50 };
 
+/** Like `expect.poll`, which tests that run side by side cannot share. */
+export function polled<Value>(read: () => Value | Promise<Value>) {
+  const until = (check: (value: Value) => void) => vi.waitFor(async () => check(await read()), soon);
+  return {
+    toBe: (expected: Value) => until((value) => expect(value).toBe(expected)),
+    toMatch: (pattern: RegExp) => until((value) => expect(value).toMatch(pattern)),
+    toBeGreaterThan: (bound: number) => until((value) => expect(value).toBeGreaterThan(bound)),
+  };
+}
+
 /** One prefix of a server that tests share, with its own schema of views. */
 export class Shop {
   readonly site: Site;
@@ -60,6 +71,12 @@ export class Shop {
     this.views = `${name}_views`;
     this.view = `${this.views}.account`;
     this.postgres = onRows(server, { prefix: `/${name}`, viewSchema: this.views, ...more });
+  }
+
+  /** What `quorate help schema` lists for the views. */
+  get grants(): string {
+    return `GRANT USAGE ON SCHEMA ${this.views} TO shop; GRANT SELECT, INSERT ON ${this.views}._owner TO shop;
+      GRANT EXECUTE ON FUNCTION ${this.views}.keep_view_1 TO shop`;
   }
 
   async start(release: Release, more: object = {}): Promise<Instance> {
@@ -78,6 +95,16 @@ export class Shop {
     };
   }
 
+  /** Runs the statement with which `open` refuses the views of another prefix. */
+  async adopt(release: Release): Promise<void> {
+    const module = itemModule(release);
+    const { cluster } = await this.site.start(this.postgres, module);
+    const refusal = await open(cluster, module).catch((error: Error) => error);
+    expect(refusal).toMatchObject({ code: 'ERR_FOREIGN_DATA' });
+    await cluster.stop();
+    await this.server.sql(/run: (.*)/.exec((refusal as Error).message)?.[1] ?? '');
+  }
+
   /** As the superuser. `$VIEW` stands for the view, and an error is returned as its message. */
   read(text: string, ...before: string[]): Promise<string> {
     return this.server
@@ -86,7 +113,7 @@ export class Shop {
   }
 
   async until(text: string, expected: string): Promise<void> {
-    await expect.poll(() => this.read(text), soon).toBe(expected);
+    await polled(() => this.read(text)).toBe(expected);
   }
 
   untilColumns(expected: string): Promise<void> {

@@ -1,9 +1,10 @@
 /** What SQL sees of actors, and what it may do with them. */
 import { DurableActors } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { actorsPage } from '../../../../cli/src/console/server/actors-page.ts';
 import { installForRole, patient, type RealPostgres, Site, times } from '../site.ts';
 import { definitionAt } from './item.mjs';
-import { itemModule, plain, priced, Shop, soon } from './items.ts';
+import { itemModule, plain, polled, priced, Shop } from './items.ts';
 
 const shared = new Site();
 let server: RealPostgres;
@@ -13,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => shared[Symbol.asyncDispose]());
 
-describe('a view', { timeout: 120_000 }, () => {
+describe.concurrent('a view', { timeout: 120_000 }, () => {
   test('follows calls, timers, transactions and removals at their commits', async () => {
     await using site = new Site();
     const shop = new Shop(site, server, 'follows');
@@ -103,9 +104,9 @@ describe('a view', { timeout: 120_000 }, () => {
     }
     await times(300, (at) => app.set(`many${at}`, {}));
     const join = "SELECT size FROM (VALUES ('many1'), ('many2')) wanted (id) JOIN $VIEW USING (id)";
-    await expect
-      .poll(() => shop.read(`EXPLAIN ${join}`, 'ANALYZE quorate.actor_entries'), soon)
-      .toMatch(/actor_entries_tables on actor_entries e\b.*\n.*Index Cond.*actor_id_1/);
+    await polled(() => shop.read(`EXPLAIN ${join}`, 'ANALYZE quorate.actor_entries')).toMatch(
+      /actor_entries_tables on actor_entries e\b.*\n.*Index Cond.*actor_id_1/,
+    );
   });
 
   test('raises for the one value that it lacks, and the health names the actor', async () => {
@@ -126,6 +127,9 @@ describe('a view', { timeout: 120_000 }, () => {
     expect(await shop.read('SELECT sum(cents) FROM $VIEW WHERE _problem IS NULL')).toBe('100');
     expect(await app.problems()).toMatch(/lacks the actor "i1": cents does not fit its integer column/);
     expect(await app.cluster.prometheus(patient)).toContain('actor_table_stale_rows{definition="account"} 2');
+    const source = { cluster: app.cluster, canWrite: false } as Parameters<typeof actorsPage>[0];
+    const [definitions] = (await actorsPage(source, new URLSearchParams())).tables;
+    expect(definitions?.rows[0]?.cells.at(-1)).toBe('2 rows lack a column');
 
     await app.set('i1', { name: 'coffee' });
     await expect(app.set('i0', { cents: 0.5 })).rejects.toThrow(/state\.cents.*whole number/);
@@ -194,12 +198,12 @@ describe('a view', { timeout: 120_000 }, () => {
     const reader = await site.session(server);
     await reader.query(`BEGIN; LOCK ${shop.view} IN ACCESS SHARE MODE; TABLE ${shop.view}`);
     const next = await shop.start({ ...priced, table: { ...priced.table, notes: 'text' } });
-    await expect.poll(next.problems, soon).toMatch(/a long transaction reads it/);
+    await polled(next.problems).toMatch(/a long transaction reads it/);
     await Promise.all([app.set('a', { cents: 2 }), next.set('b', { cents: 3 })]);
     expect(await shop.read('SELECT sum(cents) FROM $VIEW')).toBe('5');
     await reader.query('COMMIT');
     await shop.untilColumns('id name cents _problem notes');
-    await expect.poll(next.problems, soon).toBe('');
+    await polled(next.problems).toBe('');
   });
 
   test('leaves a relation of the app alone, and is tried ever more slowly', async () => {
@@ -208,11 +212,18 @@ describe('a view', { timeout: 120_000 }, () => {
     await shop.read(`SET ROLE shop; CREATE SCHEMA ${shop.views}; CREATE TABLE $VIEW AS SELECT 7 AS own`);
     const app = await shop.start(priced);
     await app.set('a', { cents: 1 });
-    await expect.poll(app.problems, soon).toMatch(/another relation has this name/);
+    await polled(app.problems).toMatch(/another relation has this name/);
+    const attempts = () =>
+      Array.from(server.log.join('\n').matchAll(/(\S+ [\d:.]+) .*ERROR: +another relation/g), ([, time]) =>
+        Date.parse(`${time}`),
+      );
+    await polled(() => attempts().length).toBeGreaterThan(4);
+    const [fourth = 0, fifth = 0] = attempts().slice(3);
+    expect(fifth - fourth).toBeGreaterThan(1_900);
     expect(await shop.read('TABLE $VIEW')).toBe('7');
     await shop.read('DROP TABLE $VIEW');
     await shop.until('SELECT cents FROM $VIEW', '1');
-    await expect.poll(app.problems, soon).toBe('');
+    await polled(app.problems).toBe('');
   });
 
   test('is made for a role that may create nothing, by the SQL of `quorate schema`', async () => {
@@ -226,15 +237,14 @@ describe('a view', { timeout: 120_000 }, () => {
     const app = await shop.start(priced);
     await app.set('a', { cents: 1 });
     expect(await app.problems()).toMatch(/permission denied.*quorate help schema/);
-    await own.sql(`GRANT USAGE ON SCHEMA quorate_views TO shop; GRANT SELECT, INSERT ON quorate_views._owner TO shop;
-      GRANT EXECUTE ON FUNCTION quorate_views.keep_view_1 TO shop`);
-    await expect.poll(() => shop.read('SELECT cents FROM $VIEW', 'SET ROLE shop'), soon).toBe('1');
+    await own.sql(shop.grants);
+    await polled(() => shop.read('SELECT cents FROM $VIEW', 'SET ROLE shop')).toBe('1');
     expect(
       await own.sql(
         "SELECT indisvalid FROM pg_index WHERE indexrelid = 'quorate.actor_entries_tables'::regclass",
       ),
     ).toBe('t');
-    await expect.poll(app.problems, soon).toBe('');
+    await polled(app.problems).toBe('');
   });
 
   test('`open` fails on the log of PostgreSQL, for a long name, and for the views of another prefix', async () => {

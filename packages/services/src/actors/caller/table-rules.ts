@@ -1,12 +1,12 @@
 /** Decides which columns a table has while releases of the app come and go. */
 import { hash } from 'node:crypto';
 import { type FoundActor, indexStatus, tableShapeBytes } from '@quorate/cluster/store/format/row-indexes';
-import { describeLack, type IndexParts, type TableRules } from '../caller/index-builder.ts';
 import type { Index } from '../indexes/declared-index.ts';
 import { type Head, isDeclaredAgain, restarted, type TableHead } from '../indexes/index-head.ts';
 import { StoredRecords } from '../indexes/stored-records.ts';
 import type { Defaults } from '../replicated/defaults.ts';
-import { fieldOf, type Layout, placeOf, type StoredColumn, shapeOf, type Table } from './table.ts';
+import { fieldOf, type Layout, placeOf, type StoredColumn, shapeOf, type Table } from '../tables/table.ts';
+import { describeLack, type IndexParts, type TableRules } from './index-builder.ts';
 
 /** Code that has the table looks at it every second, so after this long none is left. */
 const challengeMs = 5_000;
