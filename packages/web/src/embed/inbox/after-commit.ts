@@ -30,7 +30,7 @@ export async function afterCommit(parts: AfterCommitParts, transaction: unknown)
   const token = randomBytes(12).toString('hex');
   let count = 0;
   const nextKey = (): string => token + (count++).toString(16).padStart(8, '0');
-  const seesResults = (await run(`SELECT "${schema}".attach('${token}', '${owner}')`)) === token;
+  const seesResults = (await run(`SELECT "${schema}".attach('${token}', '${owner}') AS value`)) === token;
 
   async function put(key: string, name: string, id: string, method: string | null, args: unknown[]) {
     checkName('id', id);
@@ -41,14 +41,11 @@ export async function afterCommit(parts: AfterCommitParts, transaction: unknown)
         'a text without U+0000 or a lone surrogate, which PostgreSQL cannot store',
       );
     const values = [name, id, method, toStored(args, argsBytesMax) as Uint8Array].map(literalOf);
-    const stored = await run(`SELECT "${schema}".put('${key}', ${values.join(', ')}, ${!seesResults})`).catch(
-      (error: unknown) => {
-        const isOutside = [error, Object(error).cause].some((one) =>
-          messageOf(one).includes(notInTransaction),
-        );
-        throw isOutside ? outsideError() : error;
-      },
-    );
+    const sql = `SELECT coalesce("${schema}".put('${key}', ${values.join(', ')}, ${!seesResults}), '') AS value`;
+    const stored = await run(sql).catch((error: unknown) => {
+      const isOutside = [error, Object(error).cause].some((one) => messageOf(one).includes(notInTransaction));
+      throw isOutside ? outsideError() : error;
+    });
     if (seesResults && stored !== key) throw outsideError();
     parts.onSent();
   }

@@ -33,7 +33,10 @@ async function deploy(release: string): Promise<string> {
   const app = new App(join(folder.folder, release === root ? 'present' : 'previous', `${Date.now()}`));
   app.write('package.json', { type: 'module' });
   app.write('missing', '');
-  addActors(app);
+  // The previous release has no transactions of actors.
+  const edit = (code: string): string =>
+    withPublicImports(release === root ? code : code.replace(/transactions: \{.*/, ''));
+  addActors(app, edit);
   mkdirSync(join(app.folder, 'node_modules'));
   symlinkSync(release, join(app.folder, 'node_modules/quorate'));
   symlinkSync(join(root, 'node_modules/pg'), join(app.folder, 'node_modules/pg'));
@@ -46,7 +49,7 @@ async function deploy(release: string): Promise<string> {
     format: 'esm',
     packages: 'external',
   });
-  app.write('main.js', withPublicImports(outputFiles[0]?.text ?? ''));
+  app.write('main.js', edit(outputFiles[0]?.text ?? ''));
   return app.folder;
 }
 

@@ -28,10 +28,10 @@ export function withPublicImports(code: string): string {
   return code.replaceAll('@quorate/cluster', 'quorate').replaceAll(/@quorate\/(web\/)?/g, 'quorate/');
 }
 
-export function addActors(app: App): void {
+export function addActors(app: App, edit = withPublicImports): void {
   const sources = join(import.meta.dirname, 'actors');
   for (const name of readdirSync(sources))
-    app.write(`actors/${name}`, withPublicImports(readFileSync(join(sources, name), 'utf8')));
+    app.write(`actors/${name}`, edit(readFileSync(join(sources, name), 'utf8')));
 }
 
 export function useShops(...settings: string[]): void {
