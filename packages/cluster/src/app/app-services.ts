@@ -104,7 +104,7 @@ function requireStateless({ memory, handOver }: SpawnServiceOptions): void {
     throw notOnStore('handOver', `instances come and go without handing anything over. ${advice}`);
 }
 
-/** Checks a `spawn`, and copies its argument. Exported for simulators. @throws CodedError ERR_OPTION_INVALID */
+/** Checks a `spawn`, and copies its argument. @throws CodedError ERR_OPTION_INVALID */
 export function checkSpawn(
   name: string,
   options: SpawnServiceOptions,

@@ -20,7 +20,6 @@ interface Running {
   readonly ending: AbortController;
 }
 
-/** Exported for simulators; apps use a `Cluster`. */
 export class Controller {
   readonly #cluster: ActorSource;
   readonly #named: Pick<NamedGroups, 'numberOf'>;

@@ -56,7 +56,6 @@ export interface NodeThreads {
 }
 
 /**
- * Exported for simulators; apps use a `Cluster`.
  * @param initial the epoch in the directory, used until a replica has reported one
  * @param placement of a placed group, as the catalog had it
  */
@@ -81,7 +80,7 @@ export function statusOf(
 }
 
 /**
- * The members that have not reported that they lack a vote. Exported for simulators.
+ * The members that have not reported that they lack a vote.
  * @param recorded the members in the directory, used until a replica has reported its epoch
  */
 export function votersOf(

@@ -60,7 +60,7 @@ export interface GroupMachine {
   supply(): void;
 }
 
-/** Resolves the keys of state machines. Exported for simulators; apps use a `Cluster`. */
+/** Resolves the keys of state machines. */
 export interface GroupMachines {
   keys(): readonly string[];
   /** @param module what the caller offers for the key. @returns undefined for an unknown key */
@@ -126,7 +126,7 @@ const askMembersEveryMs = 500;
 const loadWithinMs = 30_000;
 const optionNames = ['stateMachine', 'members', 'waitForLeader', 'version', 'timeoutMs', 'signal'];
 
-/** Opens the named groups of a cluster. Exported for simulators; apps use a `Cluster`. */
+/** Opens the named groups of a cluster. */
 export class NamedGroups {
   /** The `EpochControl` runs its changes among these, so that they take turns with the creation of groups. */
   readonly operations: AdminOperations;

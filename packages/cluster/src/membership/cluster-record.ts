@@ -20,7 +20,7 @@ export interface ClusterStorage {
   readonly directory: string;
 }
 
-/** Reads and changes the identity of a cluster. Exported for simulators; apps use a `Cluster`. */
+/** Reads and changes the identity of a cluster. */
 export class ClusterRecord {
   /** Undefined when nodes keep their data in memory. */
   readonly #storage: ClusterStorage | undefined;

@@ -17,7 +17,7 @@ export interface EpochControlParts extends Omit<MembershipParts, 'handOvers'> {
     | undefined;
 }
 
-/** Runs the admin operations of a cluster. Exported for simulators; apps use a `Cluster`. */
+/** Runs the admin operations of a cluster. */
 export class EpochControl {
   readonly #parts: MembershipParts & MemberChangeParts;
 

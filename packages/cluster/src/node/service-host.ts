@@ -25,7 +25,7 @@ export interface ServiceHostParts extends NodeGroupsParts {
 const restart: RestartPolicy = { max: Number.MAX_SAFE_INTEGER, withinMs: 60_000, backoffMsMax: 5_000 };
 const mailbox = { capacity: 100_000 };
 
-/** The service actors of a node. Exported for simulators; apps use a `Cluster`. */
+/** The service actors of a node. */
 export class ServiceHost {
   readonly background: BackgroundRunner;
   readonly #context: ActorContext;

@@ -43,7 +43,7 @@ interface NodeState {
   readonly holds: Set<Promise<void>>;
 }
 
-/** Starts and stops the nodes of a cluster. Exported for simulators; apps use a `Cluster`. */
+/** Starts and stops the nodes of a cluster. */
 export class NodeLifecycle implements Nodes {
   readonly #parts: NodeLifecycleParts;
   readonly #states = new Map<NodeId, NodeState>();

@@ -18,7 +18,7 @@ import { type BackupSummary, checkMembers, type Manifest, summaryOf } from './ma
 import { requireNeededFiles } from './needed-files.ts';
 import { type BackupOptions, type BackupProgress, checkPath, checkProgressListener } from './options.ts';
 
-/** What a backup needs of its client. Exported for simulators; apps use a `Cluster`. */
+/** What a backup needs of its client. */
 export interface BackupParts extends CutParts {
   readonly clusterId: string;
   /** Where the folder is. */
@@ -46,7 +46,7 @@ const passingCodes = [
   'ERR_STOPPED',
 ] as const;
 
-/** See `Cluster.backup`. Exported for simulators. */
+/** See `Cluster.backup`. */
 export async function backUp(
   parts: BackupParts,
   folder: string,
