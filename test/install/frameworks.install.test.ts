@@ -113,13 +113,14 @@ describe('Jest', () => {
 
 describe('Express', () => {
   const app = newApp('express');
-  const line = 'node server.mjs';
+  const example = 'node_modules/quorate/examples/server/express.mjs';
+  const line = 'node express.mjs';
   const data = () => ({ DATA_DIRECTORY: mkdtempSync(join(folder, 'data-')) });
   const write = (server: Server) => server.request('PUT', '/keys/user', '{"name":"Ann"}');
 
   beforeAll(async () => {
     await install(app, 'express@5 pg@8');
-    copyFromManual(app, 'server.mjs');
+    app.write('express.mjs', readFileSync(join(app.folder, example), 'utf8'));
   });
 
   test('it exits after SIGTERM, and has its keys at the next start', async () => {

@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import type { App } from '../app.ts';
 import { blockIn, pageFiles } from '../page-files.ts';
-import { type Framework, sharedFiles } from './table.ts';
+import { type Framework, frameworks, sharedFiles } from './table.ts';
 
 export const blockOf = (name: string): string => pageFiles().get(name) ?? expect.fail(`No block is ${name}.`);
 
@@ -11,7 +11,12 @@ export const blockUnder = (heading: string, language: string): string =>
   blockIn('docs/guides/frameworks.md', language, heading);
 
 export function scriptsOf(heading: string): Record<'dev' | 'build' | 'start', string> {
-  return JSON.parse(`{${blockUnder(heading, 'json')}}`).scripts;
+  const entry = frameworks.find(({ name }) => name === heading)?.entry;
+  const block =
+    entry === undefined
+      ? blockUnder(heading, 'json')
+      : blockUnder('Fastify', 'json').replaceAll('server', entry);
+  return JSON.parse(`{${block}}`).scripts;
 }
 
 /** Saves a shared file as the framework's section says, after `edit`. */

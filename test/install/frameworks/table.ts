@@ -11,6 +11,8 @@ export interface Framework {
   readonly manifest?: object;
   /** The blocks of its section. */
   readonly files: readonly string[];
+  /** Its section has no scripts, but takes those of Fastify with this name in place of `server`. */
+  readonly entry?: string;
   /** Whether the shared files lie under `src`. */
   readonly usesSrc?: true;
   /** Rewrites an import of the shared files. */
@@ -177,6 +179,7 @@ export const frameworks: readonly Framework[] = [
     devDependencies: ['tsx@4'],
     template: { 'tsconfig.json': { compilerOptions: withAlias } },
     files: ['express.ts'],
+    entry: 'express',
     restarts: true,
     deployed: ['dist', ...besideOutput],
   },
@@ -186,6 +189,7 @@ export const frameworks: readonly Framework[] = [
     devDependencies: ['tsx@4'],
     template: { 'tsconfig.json': { compilerOptions: withAlias } },
     files: ['hono.ts'],
+    entry: 'hono',
     restarts: true,
     deployed: ['dist', ...besideOutput],
   },
