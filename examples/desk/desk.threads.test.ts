@@ -141,16 +141,43 @@ test('a search finds the tickets that have all words', async () => {
   expect(found).toEqual(['PRINTER: s2', 'PRINTER: s1', 'fire printer: s1']);
 });
 
+test('the beginning of any word finds a contact once', async () => {
+  async function suggest(owner: string, typed: string) {
+    const [start = ''] = wordsOf(typed);
+    return (await actors.contact.query('byPrefix', { prefix: [owner, start], limit: 10 })).actors;
+  }
+
+  await actors.contact.at('c1').save('sam', 'Lola Lovelace');
+  await actors.contact.at('c2').save('sam', 'Ada Long');
+  await actors.contact.at('c3').save('sam', '𠮷田');
+  await actors.contact.at('c4').save('sue', 'Lord Byron');
+  const found = [];
+  for (const typed of ['LO', 'lov', 'lovelace', '𠮷', 'lace', '?'])
+    found.push(idsOf(await suggest('sam', typed)));
+  expect(found).toEqual([['c2', 'c1'], ['c1'], ['c1'], ['c3'], [], []]);
+});
+
+test("a tenant's query and list have only its own tickets", async () => {
+  await actors.ticket.at('acme2/17').create('acme2', 'Hello');
+
+  await actors.ticket.at('acme/17').create('acme', 'No paper');
+  const page = await actors.ticket.query('byOwner', { prefix: ['acme', true] });
+  expect(idsOf(page.actors)).toEqual(['acme/17']);
+  const listed = [];
+  for await (const { id } of actors.ticket.list('acme/')) listed.push(id);
+  expect(listed).toEqual(['acme/17']);
+});
+
 test("a tenant's tickets are in one partition", async () => {
   const partitions = [actors['ticket.0'], actors['ticket.1']];
   const ticketsOf = (tenant: string) =>
     partitions[jumpHash(tenant, partitions.length)] as typeof actors.ticket;
 
   for (const other of ['b', 'c', 'd', 'e', 'f'])
-    await ticketsOf(other).at(`${other}:17`).create(other, 'Hello');
+    await ticketsOf(other).at(`${other}/17`).create(other, 'Hello');
 
-  await ticketsOf('acme').at('acme:17').create('acme', 'No paper');
+  await ticketsOf('acme').at('acme/17').create('acme', 'No paper');
   const page = await ticketsOf('acme').query('byOwner', { prefix: ['acme', true] });
-  expect(idsOf(page.actors)).toEqual(['acme:17']);
+  expect(idsOf(page.actors)).toEqual(['acme/17']);
   for (const partition of partitions) expect((await partition.query('byOwner')).actors).not.toEqual([]);
 });
