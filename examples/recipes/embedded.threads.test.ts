@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag nightly
-/** The recipes of docs/guides/recipes.md that call `quorate.open`, on a real cluster. */
+/** The recipes of examples/recipes/README.md that call `quorate.open`, on a real cluster. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag nightly
-/** Runs the programs of docs/guides/recipes.md in virtual time. */
+/** Runs the programs of examples/recipes/README.md in virtual time. */
 import {
   collection,
   DurableActors,
