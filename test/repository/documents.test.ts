@@ -119,6 +119,16 @@ test('every link leads somewhere', () => {
   expect(dead).toEqual([]);
 });
 
+test('every page of the manual is in the index of a book', () => {
+  const indexes = ['docs/README.md', 'docs/consensus/README.md', 'docs/internals/README.md'];
+  const listed = indexes.flatMap((index) =>
+    Array.from(read(index).matchAll(/\]\(([^)#]+)\)/g), ([, file = '']) => join(dirname(index), file)),
+  );
+  const pages = documents.filter((path) => /^docs\/\w+\/[\w-]+\.md$/.test(path));
+  expect(pages.length).toBeGreaterThan(50);
+  expect(pages.filter((page) => !listed.includes(page))).toEqual([]);
+});
+
 test('every file and folder that is named exists', () => {
   const missing = inAll((text) =>
     spans(text)
