@@ -98,7 +98,7 @@ test('a user can neither take over nor close the ticket of another', async () =>
   expect(await actors.ticket.get('g1')).toMatchObject({ owner: 'grace', title: 'No paper', isOpen: false });
 });
 
-test('a backup is an export of the tickets, as the guide on tables shows', async () => {
+test('a backup is an export of the tickets, as the reference on tables shows', async () => {
   await create('eve', 2);
   await (await quorate.open()).cluster.backup(join(app, 'export'));
   const command = 'actors ticket --directory export --json --limit 1000000'.split(' ');
