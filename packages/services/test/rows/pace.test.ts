@@ -47,45 +47,58 @@ function tablesOf(clock: BusyClock, takesLimits: boolean) {
   };
   const noLanes = (fromMs: number | null) =>
     fromMs === null ? null : { ids: [], found: [], fromMs, nextMs: null };
-  const rows: Pick<ActorRows, 'committedTimes' | 'load' | 'newVersion' | 'commit' | 'poll'> = {
-    newVersion: () => 1,
-    committedTimes: [],
-    async load({ wanted }) {
-      if (wanted[0]?.spans !== undefined) counts.waits++;
-      const items = wanted.map(({ id, spans }) => {
-        const row = states.get(id);
-        if (spans === undefined) counts.loads++;
-        if (spans === undefined) return row ?? null;
-        const pages = spans.map(() => [[], false] as const);
-        return { tag: row?.tag ?? 0, owned: [['lines', 100, '', '\xff'] as const], pages };
-      });
-      return { items, defaults: undefined, defaultsVersion: '', turns: new Map() };
-    },
-    async commit(batch) {
-      for (const { id, tag, migrations, base, ...change } of batch.changes) {
-        const before = states.get(id);
-        const [timers, state] = [change.timers ?? before?.timers ?? '', change.state ?? before?.state ?? ''];
-        states.set(id, { version: base + 1, revision: 0, tag, migrations, timers, state });
-      }
-      for (const { id, due } of batch.wakes) due === null ? wakes.delete(id) : wakes.set(id, due);
-      return [];
-    },
-    poll: async (nowMs, polls) =>
-      polls.map(({ wakesFromMs, lanesFromMs, shed }) => ({
-        wakes: claim(nowMs, wakesFromMs, rowClaimsPerPoll),
-        lanes: noLanes(lanesFromMs),
-        shed: (takesLimits ? shed : []).map((one) => ({
-          wakes: claim(nowMs, one.wakesFromMs, one.most),
-          lanes: noLanes(one.lanesFromMs),
+  const rows: Pick<ActorRows, 'committedTimes' | 'otherCommits' | 'load' | 'newVersion' | 'commit' | 'poll'> =
+    {
+      newVersion: () => 1,
+      committedTimes: [],
+      otherCommits: {},
+      async load({ wanted }) {
+        if (wanted[0]?.spans !== undefined) counts.waits++;
+        const items = wanted.map(({ id, spans }) => {
+          const row = states.get(id);
+          if (spans === undefined) counts.loads++;
+          if (spans === undefined) return row ?? null;
+          const pages = spans.map(() => [[], false] as const);
+          return { tag: row?.tag ?? 0, owned: [['lines', 100, '', '\xff'] as const], pages };
+        });
+        return { items, defaults: undefined, defaultsVersion: '', turns: new Map() };
+      },
+      async commit(batch) {
+        for (const { id, tag, migrations, base, ...change } of batch.changes) {
+          const before = states.get(id);
+          const [timers, state] = [
+            change.timers ?? before?.timers ?? '',
+            change.state ?? before?.state ?? '',
+          ];
+          states.set(id, { version: base + 1, revision: 0, tag, migrations, timers, state });
+        }
+        for (const { id, due } of batch.wakes) due === null ? wakes.delete(id) : wakes.set(id, due);
+        return [];
+      },
+      poll: async (nowMs, polls) =>
+        polls.map(({ wakesFromMs, lanesFromMs, shed }) => ({
+          wakes: claim(nowMs, wakesFromMs, rowClaimsPerPoll),
+          lanes: noLanes(lanesFromMs),
+          shed: (takesLimits ? shed : []).map((one) => ({
+            wakes: claim(nowMs, one.wakesFromMs, one.most),
+            lanes: noLanes(one.lanesFromMs),
+          })),
+          jobs: null,
+          keys: null,
+          hasGarbage: false,
         })),
-        jobs: null,
-        keys: null,
-        hasGarbage: false,
-      })),
-  };
+    };
   const ended = new AbortController().signal;
   const stamp = () => ({ ms: 1e12 + clock.nowMs(), isAgreed: true });
-  const host = { rows, clock, ended, stamp, views: { endOf: () => ended }, warn: expect.unreachable };
+  const host = {
+    rows,
+    outage: () => undefined,
+    clock,
+    ended,
+    stamp,
+    views: { endOf: () => ended },
+    warn: expect.unreachable,
+  };
   return { host: host as unknown as RowHost, counts };
 }
 

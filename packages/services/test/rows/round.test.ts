@@ -11,6 +11,7 @@ import { messageKind } from '../../src/actors/message.ts';
 import { Defaults } from '../../src/actors/replicated/defaults.ts';
 import { messageFrom } from '../../src/actors/replicated/message-queue.ts';
 import { AgreedTime } from '../../src/actors/rows/agreed-time.ts';
+import { RunGuesses } from '../../src/actors/rows/last-written.ts';
 import { RoundRunner, type RunnerParts } from '../../src/actors/rows/round.ts';
 import { View } from '../../src/actors/rows/view.ts';
 import { toStored } from '../../src/format/value.ts';
@@ -57,6 +58,7 @@ async function commitOf({ isWoken = false, committedAtMs = 1_000 }): Promise<Row
     newClaims: () => () => ({ isClaimed: true }),
     onPrepared: () => undefined,
     onStored: () => undefined,
+    guesses: new RunGuesses(),
   } as unknown as RunnerParts);
   const view = new View({ name: 'order', requireRoomFor: () => undefined }, new Defaults(), time.now());
   view.loaded.set('a', {

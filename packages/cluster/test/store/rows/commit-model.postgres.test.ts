@@ -12,7 +12,7 @@ import type { PrefixLink } from '../../../src/store/rows/prefix-link.ts';
 import { PrefixRows } from '../../../src/store/rows/prefix-rows.ts';
 import { settings } from '../../../src/store/rows/sql/dialect.ts';
 import { parkedDueMin } from '../../../src/store/rows/sql/parking.ts';
-import { type Commit, CommitModel, tableHead } from './commit-model.ts';
+import { type Commit, CommitModel, having, tableHead } from './commit-model.ts';
 import { drawCommit, firstKinds } from './drawn-commits.ts';
 
 const seeds = Array.from({ length: 12 }, (_, at) => at + 1);
@@ -94,6 +94,16 @@ async function claimAll(model: CommitModel): Promise<void> {
   await session.query(`UPDATE quorate.actor_lanes SET due = ${parkedDueMin} WHERE first % 2 = 1`);
 }
 
+/** Records the next commit of a writer, as `actor_commit_1` does. */
+async function noteCommit({ tables }: CommitModel, home: number, writer: string): Promise<void> {
+  const number = tables.commits.filter(having({ home, writer })).length + 1;
+  tables.commits.push({ home, writer, number });
+  await session.query('INSERT INTO quorate.actor_commits VALUES ($1, $2, $3)', [home, writer, number]);
+  if (number > 1) return;
+  tables.writers.push({ home, writer });
+  await session.query('INSERT INTO quorate.actor_writers VALUES ($1, $2)', [home, writer]);
+}
+
 /** Keeps the places in the queues alive, and sets them apart from those that the next commit takes. */
 async function ageTurns({ tables: { turns } }: CommitModel): Promise<void> {
   for (const turn of turns) turn.since = 'earlier';
@@ -138,6 +148,8 @@ test.for(seeds)('each change counts wholly or not at all, with seed %i', async (
   await resetTo(model);
   for (let step = 1; step <= commitsPerSeed; step++) {
     if (random.chance(0.2)) await claimAll(model);
+    for (const { kind } of model.tables.kinds.filter(having({ name: '' })))
+      if (random.chance(0.3)) await noteCommit(model, kind, random.chance(0.5) ? 'one' : 'two');
     await ageTurns(model);
     const commit = drawCommit(model, random, step * 10_000);
     const { lost, version } = await store(commit);

@@ -1,5 +1,5 @@
 /** What one commit does to the tables of actors. The rows have the columns of their tables, with bytes as strings. */
-import type { RowBatch } from '../../../src/store/format/actor-rows.ts';
+import type { RowBatch, RowGuess } from '../../../src/store/format/actor-rows.ts';
 import type { RowContents } from '../../../src/store/format/row-contents.ts';
 import { tableIdentity } from '../../../src/store/format/row-indexes.ts';
 import { claimMs } from '../../../src/store/rows/sql/dialect.ts';
@@ -57,6 +57,9 @@ export interface Tables {
     Record<'number' | 'made' | 'stage', number> &
     Record<'body' | 'reply' | 'trace', string | null>)[];
   turns: (Owned & { writer: string; since: 'earlier' | 'now' })[];
+  /** The routine only reads these two. */
+  writers: { home: number; writer: string }[];
+  commits: { home: number; writer: string; number: number }[];
 }
 
 export interface Commit {
@@ -105,6 +108,8 @@ export class CommitModel {
       keys: [],
       wakes: [],
       turns: [],
+      writers: [],
+      commits: [],
       ...collections,
       ...traffic,
     };
@@ -115,7 +120,8 @@ export class CommitModel {
     const { batch, writer, delayMs } = commit;
     const { kind, nowMs } = batch;
     const { keys, wakes, collections, jobs, turns } = this.tables;
-    const losing = batch.changes.filter((change) => this.#loses(commit, change));
+    const isOutdated = this.#isOutdated(commit);
+    const losing = batch.changes.filter((change) => isOutdated || this.#loses(commit, change));
     const lost = batch.changes
       .filter((one) =>
         losing.some(({ id, link }) => id === one.id || (link !== undefined && link === one.link)),
@@ -127,7 +133,8 @@ export class CommitModel {
     for (const { to } of batch.sent) this.#receiverOf(kind, to);
     for (const given of batch.defaults) this.#recordDefault(kind, given);
 
-    for (const change of batch.changes.filter(counts)) this.#change(kind, change, version);
+    for (const change of batch.changes.filter(counts))
+      if (!change.isCheck) this.#change(kind, change, version);
     for (const key of batch.keys.filter(counts))
       keys.push({ ...key, kind, expires: key.expires > 0 ? key.expires + delayMs : key.expires });
     for (const { id, due } of batch.wakes.filter(counts)) {
@@ -171,19 +178,40 @@ export class CommitModel {
         bytes,
       };
     });
-    return { ...this.tables, lanes };
+    return { ...this.tables, lanes, writers: [], commits: [] };
   }
 
   messagesIn({ kind, lane }: Pick<Lane, 'kind' | 'lane'>): Message[] {
     return this.tables.messages.filter(having({ kind, lane }));
   }
 
-  #loses({ batch, locked }: Commit, { id, base }: RowBatch['changes'][number]): boolean {
+  /** What a guess of this writer has to assume. */
+  rightGuess(kind: number, writer: string): RowGuess {
+    const { kinds, defaults, commits } = this.tables;
+    const cluster = kinds.find(having({ kind }))?.cluster ?? '';
+    const home = kinds.find(having({ cluster, name: '' }))?.kind ?? 0;
+    const others = commits.filter(having({ home })).filter((one) => one.writer !== writer);
+    return {
+      defaultsVersion: `${defaults.filter(having({ kind })).reduce((sum, { version }) => sum + version, 0)}`,
+      otherCommits: Object.fromEntries(others.map((one) => [one.writer, one.number])),
+    };
+  }
+
+  #isOutdated({ batch: { kind, guess }, writer }: Commit): boolean {
+    if (guess === undefined) return false;
+    const { defaultsVersion, otherCommits } = this.rightGuess(kind, writer);
+    return (
+      guess.defaultsVersion !== defaultsVersion ||
+      Object.entries(otherCommits).some(([other, number]) => guess.otherCommits[other] !== number)
+    );
+  }
+
+  #loses({ batch, locked }: Commit, { id, base, isCheck }: RowBatch['changes'][number]): boolean {
     const { states, keys, messages } = this.tables;
     const { kind } = batch;
     return (
       base !== (states.find(having({ kind, id }))?.version ?? 0) ||
-      locked.includes(id) ||
+      (locked.includes(id) && !isCheck) ||
       batch.keys.filter(having({ id })).some(({ key }) => keys.some(having({ kind, id, key }))) ||
       batch.taken.filter(having({ id })).some(({ number }) => !messages.some(having({ kind, number })))
     );

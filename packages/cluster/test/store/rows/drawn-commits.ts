@@ -1,6 +1,7 @@
 /** Draws commits with every kind of effect. There are few names, so that they meet the rows of earlier commits. */
 import { createHash } from 'node:crypto';
 import type { Random } from '@quorate/core';
+import type { RowGuess } from '../../../src/store/format/actor-rows.ts';
 import { tableIdentity } from '../../../src/store/format/row-indexes.ts';
 import { type Commit, type CommitModel, having, presentShape, type Tables } from './commit-model.ts';
 
@@ -11,6 +12,8 @@ export function firstKinds(): Tables['kinds'] {
     ['other', 'later'],
     ['app', 'cart'],
     ['app', 'till'],
+    ['other', ''],
+    ['app', ''],
   ] as const;
   return names.map(([cluster, name], at) => ({
     cluster,
@@ -39,18 +42,31 @@ export function drawCommit(model: CommitModel, random: Random, nowMs: number): C
     String.fromCharCode(...Array.from({ length: random.below(4) }, () => random.below(256)));
   const time = (): number => nowMs + 1 + random.below(9_000);
 
-  const { kind, name: from } = pick(kinds.filter(having({ cluster: 'app' })));
+  const { kind, name: from } = pick(kinds.filter(({ cluster, name }) => cluster === 'app' && name !== ''));
+  const writer = pick(['one', 'two']);
+  const guess = maybe(drawGuess(), 0.35);
   const claimed = some(['cart', 'till'], 0.5);
   const locked: string[] = [];
   const held = some(ids, 0.1);
   const batch: Commit['batch'] = {
-    ...{ kind, nowMs, agreedMs: nowMs, turnMs: 1_000, held },
+    ...{ kind, nowMs, agreedMs: nowMs, turnMs: 1_000, held, guess },
     ...{ changes: [], keys: [], wakes: [], dropped: [], written: [], taken: [], sent: [], jobs: [] },
     passed: some(ids, 0.4).filter((id) => !held.includes(id)),
     defaults: some([0, 1], 0.3).flatMap((at) =>
       some(names, 0.5).map((field) => [at, field, maybe(bytes()) ?? null] as const),
     ),
   };
+
+  /** A writer that has been retired since does no harm. */
+  function drawGuess(): RowGuess {
+    const right = model.rightGuess(kind, writer);
+    const others = some(Object.entries(right.otherCommits), 0.9);
+    const seen = others.map(([other, number]) => [other, number - (maybe(1, 0.1) ?? 0)]);
+    return {
+      defaultsVersion: maybe('999', 0.1) ?? right.defaultsVersion,
+      otherCommits: { ...Object.fromEntries(seen), ...maybe({ retired: 1 }) },
+    };
+  }
 
   function drawChange(id: string): void {
     const row = states.find(having({ kind, id }));
@@ -59,6 +75,11 @@ export function drawCommit(model: CommitModel, random: Random, nowMs: number): C
       ? pick([0, 1, ...states.map(({ version }) => version)])
       : (row?.version ?? 0);
     if (row !== undefined && random.chance(0.05)) locked.push(id);
+    if (guess !== undefined && base !== 0 && random.chance(0.4)) {
+      const same = { tag: 0, migrations: 0, timers: undefined, state: undefined, isRemoved: false };
+      batch.changes.push({ id, base, ...same, isCheck: true });
+      return;
+    }
     const isRemoved = random.chance(0.15);
     const changesCollections = maybe(true, 0.6);
     const [timers, state] = [maybe(bytes()), maybe(bytes())];
@@ -142,5 +163,5 @@ export function drawCommit(model: CommitModel, random: Random, nowMs: number): C
   }
 
   for (const id of some(random.chance(0.5) ? ids : ids.toReversed(), 0.75)) drawChange(id);
-  return { batch, locked, writer: pick(['one', 'two']), delayMs: pick([0, longestDelayMs]) };
+  return { batch, locked, writer, delayMs: pick([0, longestDelayMs]) };
 }

@@ -34,6 +34,11 @@ export interface ProposerState
   readonly mayWait?: boolean;
   /** If it is set, the proposer adds the actors whose slow handlers have to wait for a thread, each with that run. */
   readonly threadless?: Map<string, Run>;
+  /**
+   * Set if the actors or their keys may be outdated even without a concurrent call, so a handler is not to blame for what
+   * it does with them. In place of a warning, a ban or a slow turn, the proposer sets `isVoid` and withdraws the entry.
+   */
+  readonly guess?: { isVoid: boolean } | undefined;
   /** See `ActorTable`. */
   readonly actors: {
     readonly size: number;

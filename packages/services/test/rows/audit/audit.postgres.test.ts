@@ -27,6 +27,16 @@ test.concurrent('each acknowledged call, transaction, message, job and workflow 
   expect(counts['direct turn']).toBeGreaterThan(4);
 });
 
+test.concurrent('the same holds while instances come and go, and the last one guesses', {
+  tags: ['long'],
+  timeout: 1_000 * (seconds + 400),
+}, async () => {
+  const { violations, counts } = await audit({ seed, seconds, faults: ['leave', 'doze'] });
+  if (seconds > 0) console.log(counts);
+  expect(violations).toEqual([]);
+  expect(counts['guess']).toBeGreaterThanOrEqual(6);
+});
+
 test.concurrent.each([
   [
     'a repeated commit',

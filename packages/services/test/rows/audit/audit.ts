@@ -39,7 +39,8 @@ import {
 } from './verdict.ts';
 
 export const allFaults = ['kill', 'freeze', 'cut', 'lose answers', 'crash', 'promote', 'restore'] as const;
-type Fault = (typeof allFaults)[number];
+/** The last two leave one instance alone until it guesses. */
+type Fault = (typeof allFaults)[number] | 'leave' | 'doze';
 
 export interface AuditPlan {
   readonly seed: number;
@@ -221,6 +222,7 @@ class Audit {
     } else if (fault === 'crash') await this.primary.restart();
     else if (fault === 'promote') await this.#promote();
     else if (fault === 'restore') await this.#restore();
+    else if (fault === 'leave' || fault === 'doze') await this.#leaveAlone(fault, random);
     else
       for (const text of textsOfCommits) {
         if (fault === 'cut') await this.reconnect();
@@ -286,6 +288,34 @@ class Audit {
     for (const id of ids.split('\n')) if (id !== '') this.violations.push(`${id}: a timer has no wake`);
   }
 
+  /** The first instance gets all the load, and meets a fault while it guesses. Then the others change what it remembers. */
+  async #leaveAlone(how: 'leave' | 'doze', random: Random): Promise<void> {
+    const [first, ...others] = this.#children as [Child, ...Child[]];
+    this.#children.fill(first);
+    // The load would wait for a frozen instance.
+    await sleep(pauseMsMax);
+    for (const one of others) how === 'doze' ? one.signal('SIGSTOP') : await one[Symbol.asyncDispose]();
+    let id = '';
+    const add = () => this.#add(id, random);
+    const untilGuessed = () =>
+      eventually(async () => {
+        id = `${this.#generation}/${random.below(talliesPerGeneration)}`;
+        await add();
+        if ((await this.#pooledAddress.countSent('"guess"', add)) === 0) throw new Error('no guess was made');
+        this.#count('guess');
+      });
+    for (const disturb of [() => this.#pooledAddress.loseAnswerTo('"guess"'), () => this.primary.restart()]) {
+      await untilGuessed();
+      await Promise.all([disturb(), add(), sleep(2_000)]);
+    }
+    await untilGuessed();
+    if (how === 'leave') return void (await times(others.length, (at) => this.launch(at + 1, undefined)));
+    for (const one of others) one.signal('SIGCONT');
+    await this.#add(id, random, others[0]);
+    await this.#read(id, random, first);
+    this.#children.splice(1, others.length, ...others);
+  }
+
   /** The instances reach the new primary once it has a synchronous standby of its own. */
   async #promote(): Promise<void> {
     await this.primary.stop();
@@ -326,7 +356,7 @@ class Audit {
   }
 
   /** A call with a key is repeated until it succeeds, and sometimes beyond that. */
-  async #add(id: string, random: Random): Promise<void> {
+  async #add(id: string, random: Random, at?: Child): Promise<void> {
     const [token, beganAtMs, hasKey] = [++this.#tokens, performance.now(), random.chance(0.4)];
     const options = {
       timeoutMs: random.chance(0.5) ? 1_000 : 15_000,
@@ -334,7 +364,7 @@ class Audit {
     };
     for (let isDone = false; !isDone; ) {
       try {
-        const child = this.#any(random);
+        const child = at ?? this.#any(random);
         const length = await child.ask<number>('call', id, options, 'add', token);
         this.#serving.add(child);
         this.#record(id, { kind: 'add', outcome: 'acknowledged', token, length, beganAtMs });
@@ -348,10 +378,11 @@ class Audit {
     }
   }
 
-  async #read(id: string, random: Random): Promise<void> {
-    const [child, beganAtMs] = [this.#any(random), performance.now()];
+  /** @param caller set for a call at that instance */
+  async #read(id: string, random: Random, caller?: Child): Promise<void> {
+    const [child, beganAtMs] = [caller ?? this.#any(random), performance.now()];
     try {
-      const state = await (random.chance(0.5)
+      const state = await (caller === undefined && random.chance(0.5)
         ? child.ask<Tally | undefined>('get', id, {})
         : child.ask<Tally>('call', id, {}, 'look'));
       const { tokens = [] } = state ?? {};
