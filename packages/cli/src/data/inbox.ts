@@ -128,6 +128,21 @@ export async function findInbox(
   return new InboxEntries(inboxPlaceOf(given, postgres), systemClock, () => undefined);
 }
 
+/** What needs attention in the inbox of this cluster. The database may have no inbox, or only that of another app. */
+export async function inboxTroubles(
+  config: string | undefined,
+  clusterId: string,
+  { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
+): Promise<readonly string[]> {
+  const entries = await findInbox(config);
+  if (entries === undefined) return [];
+  const { systemClock } = await import('@quorate/core');
+  const { InboxReport } = await import('@quorate/web/embed/inbox/inbox-report');
+  const report = new InboxReport(entries, systemClock, () => entries.belongsTo(clusterId));
+  signal.addEventListener('abort', () => entries.database.close());
+  return report.problems({ timeoutMs }).finally(() => entries.database.close());
+}
+
 async function withInbox<Result>(
   flags: InboxFlags,
   use: (entries: InboxEntries) => Promise<Result>,
