@@ -9,8 +9,10 @@ export interface InboxCalls {
    * @throws CodedError ERR_OPTION_INVALID
    */
   checked(method: string, args: unknown[]): unknown[];
-  /** A notice gets the form that returns a verdict, because the key keeps that. */
-  forActor(method: string, checked: unknown[]): unknown[];
+  /** Each call gets the form that returns a verdict, because the key keeps that. It is the same for each attempt. */
+  forActor(method: string, checked: unknown[], idempotencyKey: string): unknown[];
+  /** The verdict of a `start` whose key other code has used with its own version. */
+  verdictOfFormerStart(id: string, args: unknown[]): Promise<unknown>;
   /** The error that a direct call would have thrown for this result. */
-  refusalOf(id: string, args: unknown[], result: unknown): CodedError | undefined;
+  refusalOf(id: string, method: string, args: unknown[], result: unknown): CodedError | undefined;
 }

@@ -13,7 +13,7 @@ import type { Jobs } from '@quorate/services/jobs/jobs';
 import { jobOptionNames, startOf, termsOf } from '@quorate/services/jobs/queue/queue-options';
 import { runsOfOpened } from '@quorate/services/workflows/workflows';
 import type { OpenedServices } from '../embed-options.ts';
-import { entryFormat } from './inbox-schema.ts';
+import { argsBytesMax, entryFormat } from './inbox-schema.ts';
 
 /** As `claim` returns it. */
 export interface Entry {
@@ -135,6 +135,8 @@ export class Receivers {
       const args = packed === null ? (entry.args as unknown[]) : unpacked<unknown[]>(packed);
       if (method === null) return await this.#enqueue(name, entry, args);
       const receiver = this.#receiverOf(name, method);
+      // No code can take what is not a value, such as JSON with a field __proto__. A call has a list around its arguments.
+      if (receiver.runs === undefined) toStored([args], argsBytesMax + 1);
       mayHeal = receiver.runs === undefined;
       return await call(receiver, entry, method, this.argumentsFor(name, method, args));
     } catch (error) {
@@ -193,22 +195,22 @@ async function call(
   method: string,
   checked: unknown[],
 ): Promise<Outcome> {
-  const args = runs?.forActor(method, checked) ?? checked;
   const idempotencyKey = `inbox:${key}:${round}`;
+  const args = runs?.forActor(method, checked, idempotencyKey) ?? checked;
   const { hasKey, replay } = internalsOfOpened.get(actors) ?? {};
   const outcomeOf = (result: unknown): Outcome => {
-    const refusal = runs?.refusalOf(id, args, result);
+    const refusal = runs?.refusalOf(id, method, args, result);
     return refusal
       ? { verdict: 'refused', error: textOf(refusal), code: refusal.code, isCertain: true }
       : done;
   };
-  // Other code has given this `start` its own version, and only a start that has succeeded is kept.
-  const isStarted = (error: unknown) =>
+  const isFormerStart = (error: unknown) =>
     runs !== undefined && method === 'start' && hasCode(error, 'ERR_CONFLICT');
+  const formerOutcome = async () => outcomeOf(await runs?.verdictOfFormerStart(id, args));
   const keptOutcome = async (): Promise<Outcome | undefined> => {
     if (!(await hasKey?.(id, idempotencyKey))) return undefined;
     return replay?.(id, idempotencyKey, method, args).then(outcomeOf, (error: CodedError) => {
-      if (isStarted(error)) return done;
+      if (isFormerStart(error)) return formerOutcome();
       if (!mayBeRejection(error)) throw error;
       const { code, details } = error.details;
       const packed = Buffer.from(toStored([details]) as Uint8Array).toString('base64');
@@ -232,7 +234,7 @@ async function call(
   try {
     return outcomeOf(await Reflect.get(methods, method)(...args));
   } catch (error) {
-    if (isStarted(error)) return done;
+    if (isFormerStart(error)) return formerOutcome();
     // Any error can have a code, but a key keeps only a rejection.
     const kept = mayBeRejection(error) ? await keptOutcome() : undefined;
     if (kept === undefined) throw error;

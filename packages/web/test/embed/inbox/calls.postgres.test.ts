@@ -21,6 +21,7 @@ import {
 useShops('max_prepared_transactions=2');
 
 const invalid = (text: string) => ({ code: 'ERR_OPTION_INVALID', message: expect.stringContaining(text) });
+const nested = (levels: number): string => `${'['.repeat(levels)}0${']'.repeat(levels)}`;
 const untilEmpty = (shop: Shop) =>
   eventually(async () =>
     expect(await shop.sql("SELECT count(*) FROM inbox.entries WHERE state <> 'refused'")).toBe('0'),
@@ -87,6 +88,8 @@ test('a trigger sends and enqueues, and SQL is told at once what cannot be sent'
     ["send('ledger', 'a', 'add', '[{\"n\": 9007199254740993}]')", 'would round'],
     ["enqueue('echo', to_jsonb(repeat('x', 1048576)))", 'more than 1 MiB'],
     ["enqueue('echo', '1', '[]')", 'a JSON object'],
+    [`send('ledger', 'a', 'add', '${nested(61)}')`, 'more than 60 levels'],
+    [`enqueue('echo', '${nested(6_000)}')`, 'more than 60 levels'],
   ])
     await expect(shop.sql(`SELECT inbox.${call}`)).rejects.toThrow(text);
 });
@@ -260,6 +263,9 @@ test('a refused entry stays, does not count, and lets the later ones go on', asy
     "send('order', 'o', 'start', '[2]')": 'another input',
     "send('order', 'o', 'take')": 'no method',
     "send('ledger', 'a', 'swap')": 'cannot call a transaction',
+    "send('ledger', 'a', 'add', '[{\"__proto__\": 1}]')": '__proto__',
+    [`send('ledger', 'a', 'add', '${nested(60)}')`]: 'nesting',
+    [`send('counter', 'a', 'add', '${nested(59)}')`]: undefined,
     "send('echo', 'a', 'run')": 'echo is a task',
     "enqueue('ledger')": 'ledger is no task',
     "enqueue('echo', '2', '{\"id\": \"taken\"}')": 'taken',

@@ -80,7 +80,11 @@ test('the health, the metrics, the command and the console show each kind of tro
   expect(await quorate('inbox')).toMatch(/ledger +3 +1 +1 +\d+ s/);
   const doubtful = JSON.parse(await quorate('inbox', 'list', '--state', 'doubtful', '--json'));
   expect(doubtful).toMatchObject({ id: 'lost', isInDoubt: true });
-  await Promise.all([ledger.at('closed', patient).set('isClosed', false)]);
+  folder.write('quorate.json', { storage });
+  expect(JSON.parse(await quorate('status', '--json')).warnings).toEqual(
+    ['refused', 'doubtful', 'failing', 'waiting'].map((kind) => expect.stringContaining(`inbox is ${kind}`)),
+  );
+  await ledger.at('closed', patient).set('isClosed', false);
   expect(await quorate('inbox', 'retry', refused)).toContain(
     'Sent the call "add" of "ledger" "closed" again.',
   );
@@ -89,7 +93,6 @@ test('the health, the metrics, the command and the console show each kind of tro
   await expect(quorate('inbox', 'drop', "' OR true --")).rejects.toThrow('the UUID');
   await ledger.at('broken', patient).set('isBroken', false);
 
-  folder.write('quorate.json', { storage });
   const child = spawn(process.execPath, [quorateCommand, 'console', '--write', '--json']);
   onTestFinished(() => void child.kill('SIGKILL'));
   const { url } = JSON.parse(String((await once(child.stdout, 'data'))[0]));
@@ -125,31 +128,56 @@ test.each(['rows', 'log'] as const)(
   'a repeated entry gets the answer of its key, however old, in the %s',
   async (actors) => {
     const shop = await openShop({ storage: { postgres: { ...postgres.newPrefix(), actors } } });
+    const taken = shop.workflows.order.at('taken', patient);
+    await taken.start(0);
     await shop.sql(
       'CREATE TABLE inbox.copies (LIKE inbox.entries)',
       `BEGIN; ${send('a', 'add', 1)}; ${send('a', 'refuse', 2)}; SELECT inbox.enqueue('echo', '3'),
       inbox.send('order', 'o', 'cancel'), inbox.send('order', 'o', 'append', '["lines", 4]'),
-      inbox.send('order', 'o', 'start', '[5]'), inbox.send('order', 'o', 'append', '["lines", 6]');
-    INSERT INTO inbox.copies SELECT * FROM inbox.entries WHERE args <> '["lines", 4]'; COMMIT`,
+      inbox.send('order', 'o', 'start', '[5]'), inbox.send('order', 'o', 'append', '["lines", 6]'),
+      inbox.send('order', 'taken', 'start', '[1]');
+    INSERT INTO inbox.copies SELECT * FROM inbox.entries; COMMIT`,
     );
     const left = "string_agg(method || ' ' || state, ', ' ORDER BY method) FROM inbox.entries";
-    await until(shop, `'append refused, cancel refused, refuse refused' = ${left}`);
+    const isRefused = `'append refused, cancel refused, refuse refused, start refused' = ${left}`;
+    await until(shop, isRefused);
+    // By now the refused calls of the runs would succeed, and a frozen instance may still make them.
+    await taken.remove({ force: true });
     for (const age of ['1 second', '2 days']) {
       await shop.sql(`DELETE FROM inbox.entries; UPDATE inbox.copies SET claims = 1, in_doubt_since = now() - interval '${age}';
       INSERT INTO inbox.entries SELECT * FROM inbox.copies`);
-      await until(shop, `'cancel refused, refuse refused' = ${left}`);
-      await until(shop, 'count(*) = 2 FROM inbox.entries');
+      await until(shop, "bool_and(state <> 'waiting') FROM inbox.entries");
+      expect(await shop.sql(`SELECT ${isRefused}`), age).toBe('t');
+      await until(shop, 'count(*) = 4 FROM inbox.entries');
     }
     expect(await shop.tokensOf('a')).toEqual([1]);
     const events = [];
     for await (const event of shop.workflows.order.history('o', patient)) events.push(event);
     expect(events).toHaveLength(2);
+    expect(await shop.workflows.order.get('taken', patient)).toBeUndefined();
+    // Code with another version repeats both starts.
+    await taken.start(0);
+    await shop.sql(`DELETE FROM inbox.entries WHERE method = 'start'; UPDATE inbox.copies SET args = args || '{"version": 9}';
+      INSERT INTO inbox.entries SELECT * FROM inbox.copies WHERE method = 'start'`);
+    await until(shop, isRefused);
     // A job never waits for an operator.
     await shop.sql(interrupted(`SELECT inbox.enqueue('echo', '7', '{"id": "lost"}')`));
-    await until(shop, 'count(*) = 2 FROM inbox.entries');
+    await until(shop, 'count(*) = 4 FROM inbox.entries');
     expect(await shop.jobs.wait('lost', patient)).toBe(7);
   },
 );
+
+test('a refusal that no key keeps is void once another instance has claimed the entry', async () => {
+  const shop = await openShop();
+  await shop.close();
+  const key = await shop.sql("SELECT inbox.enqueue('echo')", 'UPDATE inbox.entries SET claims = 2');
+  const stateAfter = (claims: number) =>
+    shop.sql(
+      `SELECT inbox.settle('{}', '${JSON.stringify([{ key, claims, round: 0, verdict: 'refused', isUnkept: true }])}')`,
+      'SELECT state FROM inbox.entries',
+    );
+  expect([await stateAfter(1), await stateAfter(2)]).toEqual(['waiting', 'refused']);
+});
 
 test("an operator's open transaction holds back only the receiver whose entry it has locked", async () => {
   const shop = await openShop();
