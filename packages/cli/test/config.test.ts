@@ -96,7 +96,7 @@ test('modules are relative to the file', () => {
 test.each<[content: string | Uint8Array | object, message: RegExp]>([
   [
     { ...valid, node: 3 },
-    /^quorate.json: unknown field node; allowed: algorithm, nodes, .*secretFile, http, .*jobs$/,
+    /^quorate.json: unknown field node; allowed: algorithm, nodes, .*secretFile, http, .*jobs, inbox$/,
   ],
   [{ ...valid, log: {} }, /unknown field log;/],
   [{ ...valid, jobs: { threads: 1 } }, /unknown field jobs.threads; allowed: root, concurrency/],
