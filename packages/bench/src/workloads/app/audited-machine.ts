@@ -15,7 +15,7 @@ import { loadNestedModule } from '@quorate/core/internal';
 import { type CommandLedger, emptyLedger, recordApplied } from './command-ledger.ts';
 
 /** After `seal`, no late command or deadline changes the state, so the replicas can be read one after another. */
-export type AuditedCommand = readonly [index: number, command: unknown] | 'seal';
+export type AuditedCommand = readonly [index: number, command: unknown, padding?: Uint8Array] | 'seal';
 
 /** One of the app's own queries, or `null` to ask for the report. */
 export type AuditedQuery = readonly [query: unknown] | null;

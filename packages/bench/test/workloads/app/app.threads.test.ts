@@ -143,6 +143,25 @@ test('the rehearsal finds a forgotten field with commands of one byte', nightly,
   await expect(rehearseSnapshots(app)).rejects.toThrow(/on the restored copy/);
 });
 
+const nap = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)';
+
+test('the rehearsal finds a forgotten field although few commands fit into its time', async () => {
+  const slow = `apply: () => (${nap}, ++sum), snapshot: () => ({}), restore() {}`;
+  await expect(rehearseSnapshots(writeApp(slow))).rejects.toThrow(/on the restored copy/);
+});
+
+test('the rehearsal waits for a slow restore', nightly, async () => {
+  const slow = 'snapshot: () => ({}), restore: () => new Promise((resolve) => setTimeout(resolve, 2_000))';
+  await expect(rehearseSnapshots(writeApp(slow))).rejects.toThrow(/its trial/);
+});
+
+test('the rehearsal makes do with a short list of commands', nightly, async () => {
+  const list = '({ index }) => Array(20).fill(1)[index]';
+  await rehearseSnapshots(writeApp('', list));
+  const app = writeApp('snapshot: () => ({}), restore() {}', list);
+  await expect(rehearseSnapshots(app)).rejects.toThrow(/on the restored copy/);
+});
+
 test('the rehearsal passes a snapshot that holds the time, which cannot be tried', nightly, async () => {
   const timed =
     'apply: () => ++sum, snapshot: () => [sum, performance.now()], restore(saved) { [sum] = saved; }';
