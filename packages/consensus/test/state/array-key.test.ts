@@ -1,6 +1,7 @@
 /** A sorted map with arrays as its keys. */
 import { seededRandom } from '@quorate/core';
 import { expect, test } from 'vitest';
+import { Ambient, AsyncAmbient } from '../../src/ambient.ts';
 import type { ArrayKey } from '../../src/state/array-key.ts';
 import { SortedMap } from '../../src/state/sorted-map.ts';
 
@@ -72,4 +73,13 @@ test('among strings, an array is never found, and is refused in the words that s
   const map = new SortedMap<string | ArrayKey, number>().set('a', 1);
   expect([map.get(['a']), map.has(['a']), map.delete(['a'])]).toEqual([undefined, false, false]);
   expect(() => map.set(['a'], 1)).toThrow('allowed: strings only, or only numbers other than NaN');
+});
+
+test('an empty map refuses an array in the entries that an earlier release has applied', () => {
+  const moment = { position: 1, timeMs: 0 };
+  const setIn = (ambient: Ambient) => ambient.run(() => new SortedMap<ArrayKey, number>().set(['a'], 1).size);
+  for (const level of [4, 5, 6])
+    expect(() => setIn(new Ambient('', moment, level))).toThrow('allowed: strings only, or only numbers');
+  const accepting = [new Ambient('', moment, 3), new Ambient('', moment, 7), new AsyncAmbient('', moment, 6)];
+  expect(accepting.map(setIn)).toEqual([1, 1, 1]);
 });
