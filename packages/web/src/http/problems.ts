@@ -78,7 +78,9 @@ export function explainerOf(report: (error: unknown) => void): Explain {
     }
     if (isLate(error) || hasCode(error, 'ERR_SESSION_EXPIRED')) return unavailable();
     const cause: unknown = hasCode(error, 'ERR_COMMAND_FAILED') ? Object(error).details : error;
-    const code = transientCodes.find((code) => hasCode(cause, code));
+    // A test that repeats a request after its simulation has ended would do so for ever, and block its thread.
+    const isFinal = Object(cause).details?.simulation === 'ended';
+    const code = isFinal ? undefined : transientCodes.find((code) => hasCode(cause, code));
     if (code === undefined) report(error);
     return code ? unavailable(code) : new Problem(500, 'ERR_COMMAND_FAILED', 'The server has failed.');
   };

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { embed } from 'quorate/embed';
 import { simulateCluster } from 'quorate/simulation';
-import { options, quorate } from './app.mjs';
+import { api, options, quorate } from './app.mjs';
 import { dayMs, followBooks, request } from './client.mjs';
 import { bank, mail } from './outside.mjs';
 
@@ -84,6 +84,11 @@ test('the storage is never touched, also by a forgotten call', async () => {
     await assert.rejects(app.open(), { code: 'ERR_STOPPED' });
   }
   assert.equal(existsSync('./other'), false);
+});
+
+test('a request after the simulation is not told to try again', async () => {
+  await simulateCluster(calm, async () => undefined);
+  assert.equal((await api.fetch(new Request('http://localhost/api/account/ada'))).status, 500);
 });
 
 test('only one result of embed is simulated at a time', async () => {
