@@ -101,6 +101,30 @@ test.each(oneInCi([2, 3]))('the week also passes under the faults of the seed %i
   });
 });
 
+test('a lease does not keep the stops of a skip busy', async () => {
+  await simulate({ nodes: 1 }, async (cluster) => {
+    await (await Kv.open(cluster)).lease({ ttlMs: 30_000 });
+    const beganMs = cluster.clock.nowMs();
+    for (let stop = 1; stop <= 10; stop++) void cluster.sleep(stop * hourMs);
+    await cluster.skip(dayMs);
+    // The first minute passes without a jump, so that the leases of killed clients expire.
+    expect(cluster.clock.nowMs() - beganMs).toBeLessThan(90_000);
+  });
+});
+
+test("only a skip's first two stops get a fault", async () => {
+  const strikesIn = async (stops: number) => {
+    const { strikes } = await simulateCluster({ seed: 1, nodes: 1 }, async (cluster) => {
+      for (let stop = 1; stop <= stops; stop++) void cluster.sleep(stop * hourMs);
+      await cluster.skip((stops + 1) * hourMs);
+    });
+    return Object.values(strikes).reduce((sum, count) => sum + count);
+  };
+  // The last jump leads to the end, which gets no fault. One fault, such as a storm, can count as many strikes.
+  const [none, one, two] = [await strikesIn(0), await strikesIn(1), await strikesIn(2)];
+  expect([none, one > 0, two > one, await strikesIn(6)]).toEqual([0, true, true, two]);
+});
+
 test('the clocks that a seed has set apart agree again, unlike those that the test has', async () => {
   await simulate({ faults: ['jump-clock'], calm: ['clocks'] }, async (cluster) => {
     const signups = await DurableActors.open(cluster, 'signup', signup, patient);
