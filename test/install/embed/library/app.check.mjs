@@ -62,8 +62,10 @@ test('a month runs the same with the same seed, also under faults', async () => 
   assert.notEqual(new Date().toISOString().slice(0, 10), '2026-01-31');
 });
 
-test('a stream that one simulation leaves open does not count in the next', async () => {
-  for (const reader of ['ada', 'bob']) await simulateCluster(calm, () => followBooks(reader)([]));
+test('a stream that a failed simulation leaves open does not count in the next', async () => {
+  const failing = () => followBooks('ada')([]).then(() => assert.fail('a mistake'));
+  await assert.rejects(simulateCluster(calm, failing), /a mistake/);
+  await simulateCluster(calm, () => followBooks('bob')([]));
 });
 
 test('the date stays virtual after a library has looked at its class', async () => {
