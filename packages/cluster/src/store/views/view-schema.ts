@@ -68,6 +68,15 @@ const sourceTemplate = (v: string): string => `%1$I.actor_entries e,
 
 const mark = 'Kept by Quorate: ';
 
+/**
+ * Each view joins the one row of this one, and so refuses the locks that a commit would wait for. The aggregate refuses
+ * `FOR UPDATE`. `LOCK TABLE` needs the reader's own right to change the catalog, which no `GRANT ALL` in a schema gives.
+ * Any catalog would do, and this one is hardly used. Before PostgreSQL 15, the rights of the view's owner count instead.
+ */
+const unlockable = (v: string): string => `
+CREATE VIEW ${v}._unlockable AS SELECT count(*) FROM pg_catalog.pg_ts_template WHERE false;
+IF current_setting('server_version_num')::int >= 150000 THEN ALTER VIEW ${v}._unlockable SET (security_invoker = true); END IF;`;
+
 /** Readers call these with their own rights. The names that they use must not depend on the reader's `search_path`. */
 const readerRoutines = (v: string, name: string): string => `
 CREATE FUNCTION ${v}.require_1(view_name text, obstacle text) RETURNS boolean
@@ -115,7 +124,11 @@ BEGIN
   IF stored IS NULL THEN RAISE lock_not_available USING MESSAGE = 'the table is being built'; END IF;
 
   IF to_regproc(format('%I.actor_id_1', home)) IS NULL THEN
-    EXECUTE format($sql$${idFunction('%1$I')}; GRANT EXECUTE ON FUNCTION %1$I.actor_id_1 TO PUBLIC$sql$, home);
+    -- The first view of another prefix may be creating it too, and likewise the index.
+    BEGIN
+      EXECUTE format($sql$${idFunction('%1$I')}; GRANT EXECUTE ON FUNCTION %1$I.actor_id_1 TO PUBLIC$sql$, home);
+    EXCEPTION WHEN unique_violation OR duplicate_function THEN NULL;
+    END;
   END IF;
 
   former := to_regclass(target);
@@ -155,8 +168,8 @@ BEGIN
   stamp := '${mark}' || left(encode(sha256(convert_to(list || source, 'UTF8')), 'hex'), 16);
   -- A start that changes nothing takes no exclusive lock, and so does not wait for a long query.
   IF strpos(coalesce(pg_get_viewdef(former), ''), stamp) = 0 THEN
-    -- The aggregate makes PostgreSQL refuse FOR UPDATE, whose locks a commit would wait for.
-    EXECUTE format('CREATE OR REPLACE VIEW %s AS SELECT %s FROM (SELECT count(*), %L AS stamp FROM ${v}._owner WHERE false) unlockable, %s',
+    -- LOCK TABLE goes through the relations in their order, so it is refused before it reaches any other.
+    EXECUTE format('CREATE OR REPLACE VIEW %s AS SELECT %s FROM ${v}._unlockable, (SELECT %L AS stamp) kept, %s',
       target, list, stamp, source);
   END IF;
   IF grants IS NOT NULL THEN
@@ -170,7 +183,7 @@ BEGIN
   IF to_regclass(format('%I.${idIndexName}', home)) IS NULL AND pg_relation_size(entries) < ${smallTableBytes} THEN
     BEGIN
       EXECUTE format($sql$${idIndexOf('%1$I', '')}$sql$, home);
-    EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN NULL;
+    EXCEPTION WHEN insufficient_privilege OR lock_not_available OR unique_violation OR duplicate_table THEN NULL;
     END;
   END IF;
   RETURN array_to_string(gone, ', ');
@@ -200,6 +213,7 @@ PERFORM pg_advisory_xact_lock(hashtext('quorate'), hashtext('${name}'));
 IF EXISTS (SELECT FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE nspname = '${name}' AND proname = 'keep_view_1') THEN RETURN; END IF;
 IF to_regnamespace('${v}') IS NULL THEN CREATE SCHEMA ${v}; END IF;
 ${ownerTableSql(name)}
+${unlockable(v)}
 ${readerRoutines(v, name)}
 ${keepView(v, name)}
 ${isOptional ? notice : ''}END $install$;`;

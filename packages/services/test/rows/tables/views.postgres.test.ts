@@ -194,6 +194,14 @@ describe.concurrent('a view', { timeout: 120_000 }, () => {
       ['CREATE UNIQUE INDEX ON $VIEW (cents)', /cannot create index/],
     ] as const)
       expect(await shop.read(text), text).toMatch(refusal);
+    await shop.read(
+      `GRANT USAGE ON SCHEMA ${shop.views} TO analyst; GRANT ALL ON ALL TABLES IN SCHEMA ${shop.views} TO analyst`,
+    );
+    for (const mode of ['SHARE', 'ACCESS EXCLUSIVE'])
+      expect(await shop.read(`BEGIN; LOCK $VIEW IN ${mode} MODE`, 'SET ROLE analyst')).toMatch(
+        /permission denied for table pg_ts_template/,
+      );
+    expect(await shop.read('SELECT cents FROM $VIEW', 'SET ROLE analyst')).toBe('1');
 
     const reader = await site.session(server);
     await reader.query(`BEGIN; LOCK ${shop.view} IN ACCESS SHARE MODE; TABLE ${shop.view}`);
