@@ -32,7 +32,7 @@ describe.concurrent('a table', { timeout: 180_000 }, () => {
       "INSERT INTO scan.actor_entries SELECT n, 999, '', repeat('x', 999)::bytea FROM generate_series(1, 1500) n",
     );
     await server.sql(`CREATE FUNCTION public.hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(0.3); RETURN old; END $$;
-      CREATE TRIGGER hold BEFORE UPDATE ON scan.actor_entries FOR EACH ROW EXECUTE FUNCTION public.hold()`);
+      CREATE TRIGGER hold BEFORE UPDATE ON scan.actor_entries FOR EACH ROW WHEN (old.key <> '') EXECUTE FUNCTION public.hold()`);
     const app = await shop.start(priced);
     await polled(app.problems).toMatch(/builds the table of the actors "account".*512 actors so far/);
     expect(await app.cluster.prometheus(patient)).toContain(
@@ -97,11 +97,9 @@ describe.concurrent('a table', { timeout: 180_000 }, () => {
     {
       await using app = await shop.start({ ...later, table: undefined });
       await app.set('a', { name: 'tea' });
-      expect(await shop.read('SELECT sum(cents) FROM $VIEW')).toMatch(
-        /lacks the column cents of the actor "a"/,
+      await polled(() => shop.read("SELECT cents FROM $VIEW WHERE id = 'b'")).toMatch(
+        /lacks the column cents of the actor "b"/,
       );
-      const isDeleted = "SELECT count(*) FROM quorate.actor_defaults WHERE value = '\\x0000000000000002'";
-      await shop.until(isDeleted, '1');
     }
     const app = await shop.start(later);
     await polled(() =>
@@ -109,6 +107,30 @@ describe.concurrent('a table', { timeout: 180_000 }, () => {
     ).toMatch(/./);
     expect(await shop.read('SELECT sum(cents) FROM $VIEW')).toBe('22');
     await app.set('b', { name: 'tea' });
+  });
+
+  test('raises beside code that has deleted it and added a migration, until that is rolled back', async () => {
+    await using site = new Site();
+    const shop = new Shop(site, server, 'deleted', { schema: 'deleted' });
+    const cents = () => shop.read('SELECT cents FROM $VIEW');
+    const old = await shop.start(priced);
+    await old.set('a', { cents: 1 });
+    await polled(cents).toBe('1');
+    {
+      await using app = await shop.start({ ...doubled, table: undefined });
+      expect(await app.items.get('a', patient)).toMatchObject({ cents: 2 });
+      await polled(cents).toMatch(/lacks the column cents/);
+      // The older release asks for its columns, and the newer one objects.
+      await server.sql(`CREATE TABLE deleted.heads (value bytea); GRANT INSERT ON deleted.heads TO shop;
+        CREATE FUNCTION deleted.note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO deleted.heads VALUES (new.value); RETURN new; END $$;
+        CREATE TRIGGER note AFTER UPDATE ON deleted.actor_entries FOR EACH ROW EXECUTE FUNCTION deleted.note()`);
+      await shop.until(
+        "SELECT count(*) > 0 FROM deleted.heads WHERE position('challengedAtMs\\000'::bytea IN value) > 0",
+        't',
+      );
+      expect(await cents()).toMatch(/lacks the column cents/);
+    }
+    await polled(cents).toBe('1');
   });
 
   test('follows the writes of the previous release, and waits for its own routines', async ({ skip }) => {
