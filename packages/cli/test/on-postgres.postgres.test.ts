@@ -32,8 +32,8 @@ test('schema, restore, status, inspect, serve, the console, keys and backup work
   expect(await server.sql("SELECT to_regnamespace('app')")).toBe('');
   expect(await folder.call('schema a;b')).toMatchObject(failure(2, '1 to 63 letters'));
   const { stdout: schema } = await folder.run('schema app');
-  const grants = (await folder.run('help schema')).stdout.match(/GRANT .*;/g) ?? [];
-  await server.sql(schema, schema, ...grants.map((grant) => grant.replace('quorate', 'app')));
+  const grants = (await folder.run('help schema')).stdout.match(/GRANT [^;]*;/g) ?? [];
+  await server.sql(schema, schema, ...grants.map((grant) => grant.replace(/\bquorate\b/, 'app')));
   await server.tool('pg_dump', '--role=shop', '--schema=app', 'shop');
   expect(await server.sql("SELECT to_regclass('app.actor_states')")).toBe('app.actor_states');
   expect(await run('restore in')).toMatchObject(success('/app in PostgreSQL'));
