@@ -267,7 +267,7 @@ function needingServer(kind: string) {
     },
   });
   const timed = timedOnServers.filter((file) => file.endsWith(`.${kind}.test.ts`));
-  // Each file has a server of its own. When CI reaches these, nothing else is left for the second core.
+  // Each file has a server of its own, so in CI two run at a time.
   const projects =
     isInCi && timed.length > 0
       ? [project(`${kind}-timed`, timed, [], 1), project(kind, all, timed, 2)]
