@@ -31,6 +31,8 @@ export function startBench<Result>(line: string, env: NodeJS.ProcessEnv = {}, se
       result: existsSync(json) ? (JSON.parse(readFileSync(json, 'utf8')) as Result) : undefined,
     }),
   );
+  // A test that does not await this has removed the directory by the time that the child ends.
+  ended.catch(() => undefined);
   return { child, directory, ended };
 }
 
