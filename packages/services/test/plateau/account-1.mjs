@@ -1,9 +1,10 @@
 /** The first release of the audited actor. It is listed as `payers` and as `payees`. */
 import { collection, defineDurableActor } from '@quorate/services';
+import { withTable } from './views.mjs';
 
 /** @param addEuro changes the balance, whose unit depends on the release */
 export const accountWith = (addEuro) => ({
-  collections: { payments: collection() },
+  collections: { payments: collection(), invoices: collection() },
   methods: {
     pay({ id, state, collections, send }, payment) {
       addEuro(state);
@@ -13,6 +14,11 @@ export const accountWith = (addEuro) => ({
     receive({ state, collections }, payment) {
       addEuro(state);
       collections.payments.set(payment, true);
+    },
+    /** The inbox calls this. A repetition would leave more bills than invoices. */
+    bill({ state, collections }, invoice) {
+      state.bills++;
+      collections.invoices.set(invoice, true);
     },
     /** A handler counts as slow from 50 ms. */
     ponder() {
@@ -29,4 +35,8 @@ export const accountWith = (addEuro) => ({
   },
 });
 
-export default defineDurableActor({ ...accountWith((state) => state.euros++), state: { euros: 0 } });
+export default defineDurableActor({
+  ...accountWith((state) => state.euros++),
+  state: { euros: 0, bills: 0 },
+  ...withTable({ euros: 'integer', bills: 'integer' }),
+});

@@ -6,12 +6,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { Cluster } from '@quorate/cluster';
 import { DurableActors, Kv } from '@quorate/services';
 import { Database } from '@quorate/sql';
+import pg from 'pg';
 import { useUpDescriptors } from '../shortage/descriptors.mjs';
 import { measureProcess } from './gauges.mjs';
+import { openInvoices } from './invoices.mjs';
 import { loadOptions, namesJob, openLoad, patient, smallLogs } from './load.mjs';
+import { openViews } from './views.mjs';
 
 process.on('disconnect', () => process.exit(1));
-const { role, release, options, client, isLeaking, isShort } = JSON.parse(
+const { role, release, options, client, database, isLeaking, isShort } = JSON.parse(
   readFileSync(process.argv[2], 'utf8'),
 );
 const accountUrl = new URL(`./account-${release}.mjs`, import.meta.url);
@@ -31,18 +34,37 @@ const cluster =
         stateMachines: { ...loadOptions.stateMachines, payers: accountUrl, payees: accountUrl },
         log,
       });
-process.on('SIGTERM', () => cluster.stop().then(() => process.exit(0)));
+let invoices;
+process.on('SIGTERM', async () => {
+  await invoices?.close();
+  await cluster.stop();
+  process.exit(0);
+});
 await cluster.ready(patient);
 const kv = await Kv.open(cluster, patient);
 const db = await Database.open(cluster, 'orders', patient);
 await db.run('create table if not exists orders (id integer primary key)', [], patient);
 const payers = await DurableActors.open(cluster, 'payers', account, patient);
 const payees = role === 'client' ? undefined : await DurableActors.open(cluster, 'payees', account, patient);
+const pool = database && new pg.Pool({ connectionString: database.url, max: 4, idleTimeoutMillis: 0 });
+const { actors: home, viewSchema = 'quorate_views' } = options?.storage.postgres ?? {};
+const views = home === 'rows' ? openViews(pool, viewSchema) : undefined;
 // The leases outlast a pause, but the next round does not wait long for those of a killed process.
 const load =
   role === 'server'
-    ? await openLoad(cluster, { ttlMs: 20_000, hasFiles: hasDirectory, client, isLeaking, namedJobBytes: 16 })
+    ? await openLoad(cluster, {
+        ttlMs: 20_000,
+        hasFiles: hasDirectory,
+        client,
+        isLeaking,
+        namedJobBytes: 16,
+        views,
+      })
     : undefined;
+if (role === 'server') {
+  const settings = { inbox: database.inbox, cluster: options };
+  invoices = await openInvoices(pool, { cluster, jobs: load.jobs, payers }, settings, patient);
+}
 
 async function passDatabase(name) {
   const scratch = await Database.open(cluster, name, patient);
@@ -52,23 +74,26 @@ async function passDatabase(name) {
 }
 
 async function readAccounts(actors) {
-  const found = { ids: [], euros: 0 };
+  const found = { ids: [], euros: 0, invoices: [], bills: 0 };
   for await (const { id, state } of actors.list('account/', patient)) {
     found.euros += state.cents / 100;
     for await (const [payment] of actors.entries(id, 'payments', patient)) found.ids.push(payment);
+    found.bills += state.bills;
+    for await (const [invoice] of actors.entries(id, 'invoices', patient)) found.invoices.push(invoice);
   }
   return found;
 }
 
-/** @returns the payers at whose place a query differs from a scan. No call may be under way. */
-async function misplacedPayers() {
+/** @returns the payers for whom a query or the view differs from a scan. No call may be under way. */
+async function comparePayers() {
   const scanned = [];
   for await (const { id, state } of payers.list('', patient)) scanned.push({ id, state });
   scanned.sort((one, other) => one.state.cents - other.state.cents);
   const { actors } = await payers.query('byCents', {}, patient);
-  return (actors.length > scanned.length ? actors : scanned)
+  const misplaced = (actors.length > scanned.length ? actors : scanned)
     .filter((_, at) => !isDeepStrictEqual(actors[at], scanned[at]))
     .map(({ id }) => id);
+  return { misplaced, misshown: (await views?.misshownPayers(scanned)) ?? [] };
 }
 
 const writes = {
@@ -78,17 +103,20 @@ const writes = {
     const ids = [id, id + 1].map((one) => `account/${one % accountCount}`);
     return id % 3 === 0 ? payers.transact(ids, patient).payFor(id) : payers.at(ids[0], patient).pay(id);
   },
+  invoice: (id) => invoices.write(id, `account/${id % accountCount}`),
 };
 
 const calls = {
   async prepare() {
-    await load.prepare();
+    await pool.query('create table invoices (id integer primary key)');
+    await Promise.all([load.prepare(), views?.prepare()]);
     const tell = (turn) =>
       turn % 11 === 0 && write({ event: 'progress' }, `Filling the histories: ${turn / 11}/10`);
     if (!isShort) await load.fill(tell, false);
   },
   async round(id) {
     await load.round(id);
+    if (id % 5 === 2) await invoices.runJob();
     if (id % 5 === 0) await payers.at('slow', patient).ponder();
     if (id % 5 === 1) await passDatabase(`scratch-${id}`);
     return namesJob(id);
@@ -111,8 +139,9 @@ const calls = {
       rows,
       jobs,
       lostFiles,
-      misplaced: await misplacedPayers(),
+      invoices: await invoices.read(),
       paid: await readAccounts(payers),
+      ...(await comparePayers()),
       received: await readAccounts(payees),
     };
   },

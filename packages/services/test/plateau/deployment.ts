@@ -1,4 +1,4 @@
-/** The processes of `app.mjs`: three members and a restricted client, or three instances on PostgreSQL. */
+/** The processes of `app.mjs`: three members and a restricted client, or three instances on PostgreSQL. Each way has a PostgreSQL for the app's own table and the inbox. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';
@@ -36,22 +36,37 @@ interface Settings {
   readonly options?: object;
   /** For `Cluster.connect`. */
   readonly client?: object;
+  /** The app's own PostgreSQL, and the option `inbox`. */
+  readonly database?: { readonly url: string; readonly inbox: true | object };
 }
 
 /** What differs between the ways to run. */
 export interface Site {
   readonly processes: Readonly<Record<string, Settings>>;
   readonly dataDirectory: string;
-  /** @returns the figures of the store, beside the size of its directory */
-  measure?(): Promise<Record<string, number>>;
-  /** @returns the option `storage` of the restored cluster */
-  restore(backup: string): Promise<object>;
+  /** @returns the figures from PostgreSQL */
+  measure(): Promise<Record<string, number>>;
+  /** @returns the settings of the process that serves it */
+  restore(backup: string): Promise<Settings>;
 }
 
 export type App = Child<Calls>;
 export const servers = ['a', 'b', 'c'];
 
-export async function withMembers<T>(directory: string, work: (site: Site) => Promise<T>): Promise<T> {
+export function withMembers<T>(directory: string, work: (site: Site) => Promise<T>): Promise<T> {
+  return withDatabase(async (url) => work(await membersIn(directory, url)));
+}
+
+/** An inbox belongs to one cluster, so the restored one gets its own. */
+function restoredOn(storage: object, url: string): Settings {
+  return {
+    role: 'server',
+    options: { storage },
+    database: { url, inbox: { url, schema: 'restored_inbox' } },
+  };
+}
+
+async function membersIn(directory: string, url: string): Promise<Site> {
   const ports = await freePorts(servers.length);
   const nodes = Object.fromEntries(servers.map((name, at) => [name, `127.0.0.1:${ports[at]}`]));
   const [secret, key, clientsFile] = [newSecret(), newKeyId(), join(directory, 'clients.json')];
@@ -63,19 +78,21 @@ export async function withMembers<T>(directory: string, work: (site: Site) => Pr
     role: 'server',
     options: { nodes, here, secret, clientsFile, storage: { directory: join(dataDirectory, here) } },
     client,
+    database: { url, inbox: { url } },
   });
-  return work({
+  return {
     processes: {
       ...Object.fromEntries(servers.map((name) => [name, member(name)])),
       web: { role: 'client', client },
     },
     dataDirectory,
+    measure: () => measureInbox(url),
     async restore(backup) {
       const storage = { directory: join(directory, 'restored') };
       await Cluster.restore(backup, storage);
-      return storage;
+      return restoredOn(storage, url);
     },
-  });
+  };
 }
 
 async function query(url: string, text: string): Promise<Record<string, number>[]> {
@@ -84,6 +101,17 @@ async function query(url: string, text: string): Promise<Record<string, number>[
   const { rows } = await client.query(text).finally(() => client.end());
   return rows;
 }
+
+/** No call is under way during a sample, so an entry is one that was left behind. */
+async function measureInbox(url: string): Promise<Record<string, number>> {
+  const text = `SELECT count(*)::int AS "rows: inbox",
+    pg_total_relation_size('quorate_inbox.entries')::float / 2 ^ 20 AS "table: inbox" FROM quorate_inbox.entries`;
+  return (await query(url, text))[0] ?? {};
+}
+
+/** The rows of a view are entries of its actors, like those of an index. The number of tickets is constant. */
+const ticketRows = `(SELECT count(*)::int FROM quorate.actor_entries JOIN quorate.actor_kinds USING (kind)
+  WHERE name = 'tickets') AS "rows: view and indexes"`;
 
 const liveRows = `SELECT (
   (SELECT sum(length(key) + length(value)) FROM quorate.keys) + (SELECT sum(pg_column_size(puts)) FROM quorate.commits)
@@ -96,7 +124,9 @@ async function measureRows(url: string): Promise<Record<string, number>> {
     ({ name }) => `(SELECT coalesce(sum(pg_column_size(t.*)), 0) FROM quorate.${name} t)`,
   );
   const liveActors =
-    sizes.length === 0 ? '' : `, (${sizes.join(' + ')})::float / 2 ^ 20 AS "actors: live rows"`;
+    sizes.length === 0
+      ? ''
+      : `, (${sizes.join(' + ')})::float / 2 ^ 20 AS "actors: live rows", ${ticketRows}`;
   return (await query(url, liveRows + liveActors))[0] ?? {};
 }
 
@@ -104,23 +134,34 @@ export function withInstances<T>(way: 'postgres' | 'rows', work: (site: Site) =>
   const home = way === 'rows' ? { actors: way } : {};
   const siteOn = (url: string, folder: string): Site => ({
     processes: Object.fromEntries(
-      servers.map((name) => [name, { role: 'server', options: { storage: { postgres: { url, ...home } } } }]),
+      servers.map((name) => [
+        name,
+        {
+          role: 'server',
+          options: { storage: { postgres: { url, ...home } } },
+          database: { url, inbox: true },
+        },
+      ]),
     ),
     // PostgreSQL's own log is left out: it grows up to `max_wal_size`, whatever Quorate does.
     dataDirectory: join(folder, 'data', 'base'),
-    measure: () => measureRows(url),
+    measure: async () => ({ ...(await measureRows(url)), ...(await measureInbox(url)) }),
     async restore(backup) {
-      const storage = { postgres: { url, prefix: '/restored', ...home } };
+      const storage = { postgres: { url, prefix: '/restored', viewSchema: 'restored_views', ...home } };
       await Cluster.restore(backup, storage);
-      return storage;
+      return restoredOn(storage, url);
     },
   });
+  return withDatabase((url, folder) => work(siteOn(url, folder)));
+}
+
+function withDatabase<T>(work: (url: string, folder: string) => Promise<T>): Promise<T> {
   return withTemporaryDirectory('postgres', (folder) =>
     withPostgres(folder, async (url) => {
       // Frequent vacuums keep the files smaller, and leave less free space in which a leak could hide.
       await query(url, "ALTER SYSTEM SET autovacuum_naptime = '5s'");
       await query(url, 'SELECT pg_reload_conf()');
-      return work(siteOn(url, folder));
+      return work(url, folder);
     }),
   );
 }

@@ -32,6 +32,7 @@ interface Run extends RunParts {
 
 /** @returns whether the run has passed */
 export async function runUnderFaults(run: Run): Promise<boolean> {
+  process.env['QUORATE_PLATEAU_WAY'] = run.way;
   const logs = mkdtempSync(join(tmpdir(), 'quorate-plateau-logs-'));
   run.report(`The logs are in ${logs}, and stay there unless the run passes.`);
   const work = (site: Site): Promise<boolean> => {
@@ -64,7 +65,7 @@ async function soak(run: Run, site: Site, deployment: Deployment): Promise<boole
     round: () => traffic.round(),
     async measure() {
       await traffic.takeOut();
-      return { ...(await measure(deployment)), ...(await site.measure?.()) };
+      return { ...(await measure(deployment)), ...(await site.measure()) };
     },
     dataDirectory: site.dataDirectory,
   });
@@ -79,7 +80,7 @@ async function soak(run: Run, site: Site, deployment: Deployment): Promise<boole
   await deployment.untilHealthy();
   for (const name of servers) await audit(name);
   await Promise.all(deployment.names.map((name) => deployment.stop(name)));
-  await deployment.start('restored', { role: 'server', options: { storage: await site.restore(backup) } });
+  await deployment.start('restored', await site.restore(backup));
   await audit('restored', inBackup);
   await deployment.stop('restored');
   report(`The processes have logged ${deployment.errors.length} errors.`);
@@ -110,11 +111,13 @@ async function injectFaults(
     (name: string) => inject(`Killing ${name}.`, () => crash([name])),
     (name: string) => inject(`Pausing ${name} for 4 s.`, () => pause(name)),
     // The first client of a process imports the module of the services, which it then cannot open.
+    // Nor can the app's own pool connect.
     (name: string) =>
       inject(
         `Using up the descriptors of ${name} for 2 s.`,
         () => ask(deployment.app(name), 'starve', 2_000),
         'ERR_DISK_FAILED in open',
+        'EMFILE',
       ),
   ];
   const { names } = deployment;
@@ -147,7 +150,11 @@ async function injectFaults(
       await deployment.start(name);
     }
   };
-  await inject('Deploying a migration and an index, one process at a time.', deploy, 'ERR_UPGRADE_PENDING');
+  await inject(
+    'Deploying a migration, an index and a column, one process at a time.',
+    deploy,
+    'ERR_UPGRADE_PENDING',
+  );
   await inject(`Killing ${servers.join(', ')} at once.`, () => crash(servers));
   for (let turn = 1; performance.now() + longestMs < faultsUntilMs; turn++) await cycle(turn, faultsUntilMs);
   return inBackup;

@@ -1,16 +1,20 @@
 /**
  * Records the audited writes, outside the processes that are killed. An order is a key, a row and a payment, in three
  * groups. Each is written once, after the one before was acknowledged, and the payment sends a message to a fourth group.
+ * Last comes its invoice: a row in the app's own PostgreSQL, whose transaction calls the payer through the inbox.
  * The named jobs of the rounds are recorded too.
  */
 
-export const kinds = ['key', 'row', 'payment'] as const;
+export const kinds = ['key', 'row', 'payment', 'invoice'] as const;
 export type Kind = (typeof kinds)[number];
 
 interface Accounts {
   readonly ids: readonly number[];
   /** The sum of the balances, to which each payment adds one. */
   readonly euros: number;
+  readonly invoices: readonly number[];
+  /** The number of calls that have added an invoice. */
+  readonly bills: number;
 }
 
 /** The ids of the orders and the jobs that a cluster holds. */
@@ -18,9 +22,13 @@ export interface Found {
   readonly keys: readonly number[];
   readonly rows: readonly number[];
   readonly jobs: readonly number[];
+  /** Those in the app's own table, which a backup lacks. */
+  readonly invoices: readonly number[];
   readonly lostFiles: readonly string[];
   /** The payers at whose place a query differs from a scan. */
   readonly misplaced: readonly string[];
+  /** The payers whose row in the view differs from their state. */
+  readonly misshown: readonly string[];
   readonly paid: Accounts;
   readonly received: Accounts;
 }
@@ -43,11 +51,13 @@ export class Ledger {
   }
 
   /**
-   * @param counts how many of the acknowledged writes must be there, and how many of the sent ones may be
+   * @param inBackup how many of the acknowledged writes a restored backup must have, and how many of the sent ones it may
    * @returns what is wrong
    */
-  audit({ keys, rows, jobs, lostFiles, misplaced, paid, received }: Found, counts = this.counts): string[] {
-    const stored = { key: keys, row: rows, payment: paid.ids, job: jobs };
+  audit(found: Found, inBackup?: Ledger['counts']): string[] {
+    const { keys, rows, jobs, invoices, lostFiles, misplaced, misshown, paid, received } = found;
+    const counts = inBackup ?? this.counts;
+    const stored = { key: keys, row: rows, payment: paid.ids, invoice: paid.invoices, job: jobs };
     const isKept = ({ keptUntilMs = Infinity }: Write): boolean => performance.now() < keptUntilMs;
     const idsOf = (writes: readonly Write[], count: number, kind: Write['kind']): number[] =>
       writes.slice(0, count).flatMap((write) => (write.kind === kind && isKept(write) ? write.id : []));
@@ -62,10 +72,16 @@ export class Ledger {
       ]),
       ...missing('files are lost or damaged', lostFiles, []),
       ...missing('payers are misplaced in their index', misplaced, []),
+      ...missing('payers are wrong in their view', misshown, []),
       ...missing('rows lack their key', rows, keys),
       ...missing('payments lack their row', paid.ids, rows),
       ...missing('payments were not received', paid.ids, received.ids),
       ...missing('payments were received but not made', received.ids, paid.ids),
+      ...missing('committed invoices have not reached their payer', inBackup ? [] : invoices, paid.invoices),
+      ...missing('invoices have reached their payer without a commit', paid.invoices, invoices),
+      ...(paid.bills === paid.invoices.length
+        ? []
+        : [`the inbox has made ${paid.bills} calls for ${paid.invoices.length} invoices`]),
       ...Object.entries({ payers: paid, payees: received })
         .filter(([, { ids, euros }]) => euros !== ids.length)
         .map(([name, { ids, euros }]) => `the ${name} have ${euros} euros from ${ids.length} payments`),

@@ -61,11 +61,11 @@ export async function startLoad(directory, isLeaking) {
 /**
  * Several processes can take turns with the rounds, and a round that was interrupted can be repeated.
  * `client` has the options of `Cluster.connect`, unless this way to run has no clients. If the history of named jobs
- * is not filled, `namedJobBytes` has to be small, because it grows throughout the run.
+ * is not filled, `namedJobBytes` has to be small, because it grows throughout the run. Only actors in rows have `views`.
  */
 export async function openLoad(
   cluster,
-  { ttlMs, hasFiles, client: clientOptions, isLeaking, namedJobBytes },
+  { ttlMs, hasFiles, client: clientOptions, isLeaking, namedJobBytes, views },
 ) {
   const leased = { ...patient, ttlMs };
   const [kv, locks] = [await Kv.open(cluster, patient), await Locks.open(cluster, leased)];
@@ -185,7 +185,7 @@ export async function openLoad(
       assert.ok((await rooms.at('lobby', patient).count()) <= keptLines);
     },
     pages: (id) => all(3, (at) => openPage(`${process.pid}-${id}-${at}`, id)),
-    queries: (id) => passTickets(tickets, id, patient),
+    queries: (id) => passTickets(tickets, id, patient).then(() => views?.expectTickets(id)),
     actors: (id) => all(5, (at) => visit(`${id}/${at}`)),
     /** A later round ends each run and another removes it, so a run that a fault has lost is not started again. */
     async workflows(id) {
@@ -220,6 +220,7 @@ export async function openLoad(
   };
 
   return {
+    jobs,
     /** One process calls this, before anything else. */
     prepare: () => hasFiles && all(100, (at) => files.writeFile(`/folder/0/${at}`, `${at}`, patient)),
     /**

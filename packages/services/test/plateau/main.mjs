@@ -31,13 +31,14 @@ const command = new Command('npm run soak:plateau --')
 Ways:
   process   three nodes in this process, without faults or an audit
   members   three member processes and a restricted client
-  postgres  three instances on a temporary server; needs Debian's postgresql
-  rows      the same, with the actors in rows
+  postgres  three instances on a temporary server
+  rows      the same, with the actors in rows, and their views
 
-In the first third of the last three, processes are killed, paused and left without
-descriptors, the app is deployed with a migration and an index, and a backup is
-taken. At the end, the acknowledged writes, the index and the restored backup are
-audited. A crash of a node, or any other error in a log, fails the run.
+The last three use the inbox, and need Debian's postgresql. In their first third,
+processes are killed, paused and left without descriptors, the app is deployed with
+a migration, an index and a column, and a backup is taken. At the end, the
+acknowledged writes, the calls of the inbox, the index, the view and the restored
+backup are audited. A crash of a node, or any other error in a log, fails the run.
 
 Example:
   npm run soak:plateau -- --way members --minutes 3 --short`,
@@ -108,7 +109,7 @@ async function observe({ round, measure, dataDirectory }) {
     console.log(name.padEnd(28) + cells.map((cell) => cell.padStart(10)).join(''));
   print('MiB or count, after', ['1/3', '2/3', '3/3', 'may grow']);
   for (const { name, levels, allowed, grows } of figures)
-    print(name, [...[...levels, allowed].map((value) => value.toFixed(1)), grows ? 'GROWS' : 'ok']);
+    print(name, [...[...levels, allowed].map((value) => value.toFixed(2)), grows ? 'GROWS' : 'ok']);
   const growing = figures.filter(({ grows }) => grows).length;
   report(`${growing} of ${figures.length} figures still grow after ${rounds} rounds.`);
   return growing === 0 || short;

@@ -81,7 +81,7 @@ export class Traffic {
   }
 
   /**
-   * Returns what is wrong with the data that a process reads. Messages that are on their way get a minute.
+   * Returns what is wrong with the data that a process reads. Messages and entries that are on their way get a minute.
    * @param inBackup the counts of the ledger for a restored backup, which is older than anything that was taken out
    */
   async audit(app: App, inBackup?: Ledger['counts']): Promise<string[]> {
@@ -89,9 +89,10 @@ export class Traffic {
     const rounds = this.ledger.sent.filter(({ kind }) => kind === 'job').map(({ id }) => id);
     for (const endMs = performance.now() + 60_000; ; await sleep(500)) {
       const found = await ask(app, 'read', rounds);
-      const { paid, received } = found;
+      const { paid, received, invoices } = found;
       // A message can also arrive between the reads of a balance and of its payments.
-      const hasSettled = received.ids.length >= paid.ids.length && received.euros >= received.ids.length;
+      const hasReceived = received.ids.length >= paid.ids.length && received.euros >= received.ids.length;
+      const hasSettled = hasReceived && (inBackup !== undefined || paid.bills >= invoices.length);
       if (!hasSettled && performance.now() <= endMs) continue;
       const all = { ...found, keys: [...found.keys, ...keys], jobs: [...found.jobs, ...jobs] };
       return this.ledger.audit(all, inBackup);
@@ -113,7 +114,7 @@ export class Traffic {
   async #order(): Promise<void> {
     const id = ++this.#orders;
     for (const [at, kind] of kinds.entries()) {
-      const app = await this.#deployment.pick(id + at);
+      const app = await this.#deployment.pick(id + at, kind === 'invoice' ? servers : undefined);
       const isLost = this.losesPayment && kind === 'payment';
       if (isLost) this.losesPayment = false;
       this.ledger.sent.push({ kind, id });

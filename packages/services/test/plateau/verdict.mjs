@@ -11,6 +11,8 @@ const allowances = {
   resident: 96,
   disk: 16,
   actors: 3,
+  table: 3,
+  rows: 0,
   files: 60,
   descriptors: 20,
   threads: 4,
