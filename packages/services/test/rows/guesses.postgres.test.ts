@@ -126,7 +126,50 @@ describe.concurrent('guesses', { timeout: 120_000 }, () => {
     },
   );
 
-  test('a transaction loads all its actors, and a change of the defaults voids a guess', async () => {
+  test('a transaction of remembered actors is one statement, and locks those that it only reads', async () => {
+    await using site = new Site();
+    const { address, actors, untilGuessed } = await startTills(site, 'joined');
+    const version = () => server.sql(`SELECT version FROM joined.actor_states WHERE id = 'bob'`);
+    let attempts = 0;
+    await eventually(async () => {
+      for (const id of ['ada', 'bob']) await untilGuessed(id);
+      const before = await version();
+      const keyed = { ...patient, idempotencyKey: `key${attempts++}` };
+      const loads = await address.countSent(load, async () => {
+        expect(await actors.transact(['ada', 'bob'], patient).steps()).toEqual([0, 0]);
+        expect(await actors.transact(['ada', 'bob'], keyed).steps()).toEqual([0, 0]);
+      });
+      expect(loads).toBe(0);
+      expect(await version()).not.toBe(before);
+    });
+  });
+
+  test.for(['steps', 'follow', 'requireStep'] as const)(
+    'the transaction %s does not count on a further actor that is outdated',
+    async (name) => {
+      await using site = new Site();
+      const schema = `further_${name.toLowerCase()}`;
+      const { address, actors, untilGuessed } = await withOutdatedTill(site, schema);
+      await untilGuessed('bob');
+      const run = async () => expect(await actors.transact(['bob', 'ada'], patient)[name]()).toContain(5);
+      expect(await address.countSent(commit, run)).toBe(2);
+      expect(await actors.get('bob', patient)).toMatchObject({ step: name === 'follow' ? 5 : 0 });
+    },
+  );
+
+  test('the repetition of a transaction gets its first answer, whatever it would do now', async () => {
+    await using site = new Site();
+    const { actors, untilGuessed } = await startTills(site, 'again');
+    const keyed = (ids: [string, string]) => actors.transact(ids, { ...patient, idempotencyKey: 'once' });
+    await actors.at('ada', patient).set(5);
+    expect(await keyed(['bob', 'ada']).requireStep()).toEqual([0, 5]);
+    for (const id of ['ada', 'bob']) await untilGuessed(id);
+    expect(await keyed(['bob', 'ada']).requireStep()).toEqual([0, 5]);
+    for (const id of ['ada', 'bob']) await untilGuessed(id);
+    await expect(keyed(['ada', 'bob']).steps()).rejects.toMatchObject({ code: 'ERR_CONFLICT' });
+  });
+
+  test('a transaction with an unknown actor loads them all, and a change of the defaults voids a guess', async () => {
     await using site = new Site();
     const { address, actors, ada, untilGuessed } = await withOutdatedTill(site, 'linked');
     await untilGuessed('bob');

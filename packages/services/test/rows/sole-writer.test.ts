@@ -13,7 +13,7 @@ function newWriter() {
 
 test('a commit of another instance ends the guesses for 10 s, and its retirement does not', () => {
   const { world, writer } = newWriter();
-  const guesses = writer.guessesOf(1);
+  const guesses = writer.newGuesses();
   const assumedAt = (nowMs: number, otherCommits: object) => {
     Object.assign(world, { nowMs, otherCommits });
     return writer.assume();
@@ -31,7 +31,7 @@ test('a commit of another instance ends the guesses for 10 s, and its retirement
 test('all definitions together keep their latest 8 MiB, and no large actor', () => {
   const { writer } = newWriter();
   const guess = guessOf(60_000);
-  const kinds = Array.from({ length: 300 }, (_, kind) => writer.guessesOf(kind));
+  const kinds = Array.from({ length: 300 }, () => writer.newGuesses());
   for (const one of kinds) one.keep('ada', guess);
   const kept = kinds.map((one) => one.take('ada') !== undefined);
   expect(kept.length - kept.indexOf(true)).toBeLessThan((8 * 2 ** 20) / 60_000);

@@ -10,10 +10,19 @@ const [keptBytesMax, actorBytesMax] = [8 * 2 ** 20, 64 * 2 ** 10];
 /** About what the objects of an actor, a timer or a collection take on the heap. */
 const framingBytes = 400;
 
+/** It stays in its map while a round has its guess, because deleting and adding it would cost more than a handler's run. */
+interface Slot {
+  readonly byId: Map<string, Slot>;
+  readonly id: string;
+  guess: Guess | undefined;
+  bytes: number;
+}
+
 /** All definitions of an instance share it. */
 export class SoleWriter {
   readonly #host: RowHost;
-  readonly #kept = new Map<string, readonly [Guess, bytes: number]>();
+  /** Those of all definitions, oldest first. */
+  readonly #slots = new Set<Slot>();
   #bytes = 0;
   #otherCommits: OtherCommits = {};
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
@@ -34,14 +43,20 @@ export class SoleWriter {
 
   pause(): void {
     this.#pausedUntilMs = this.#host.clock.nowMs() + pauseMs;
-    this.#kept.clear();
-    this.#bytes = 0;
+    this.#shrinkTo(0);
   }
 
-  guessesOf(kind: number): Guesses {
+  /** For one definition. */
+  newGuesses(): Guesses {
+    const byId = new Map<string, Slot>();
     return {
-      take: (id) => this.#take(`${kind} ${id}`),
-      keep: (id, guess) => this.#keep(`${kind} ${id}`, guess),
+      take: (id) => {
+        const slot = byId.get(id);
+        const guess = slot?.guess;
+        if (slot !== undefined) slot.guess = undefined;
+        return guess;
+      },
+      keep: (id, guess) => this.#keep(byId, id, guess),
     };
   }
 
@@ -49,25 +64,28 @@ export class SoleWriter {
     return this.#host.clock.nowMs() < this.#pausedUntilMs;
   }
 
-  #take(key: string): Guess | undefined {
-    const [guess, bytes = 0] = this.#kept.get(key) ?? [];
-    this.#kept.delete(key);
-    this.#bytes -= bytes;
-    return guess;
+  #keep(byId: Slot['byId'], id: string, guess: Guess): void {
+    const bytes = id.length + bytesOf(guess);
+    if (bytes > actorBytesMax || this.#isPaused) return;
+    let slot = byId.get(id);
+    if (slot === undefined) {
+      slot = { byId, id, guess, bytes: 0 };
+      byId.set(id, slot);
+      this.#slots.add(slot);
+    }
+    this.#bytes += bytes - slot.bytes;
+    slot.guess = guess;
+    slot.bytes = bytes;
+    // A search from the start of a set passes its deleted entries, so it makes room for many.
+    if (this.#bytes > keptBytesMax) this.#shrinkTo(0.9 * keptBytesMax);
   }
 
-  #keep(key: string, guess: Guess): void {
-    if (this.#isPaused) return;
-    this.#take(key);
-    const bytes = key.length + bytesOf(guess);
-    if (bytes > actorBytesMax) return;
-    this.#kept.set(key, [guess, bytes]);
-    this.#bytes += bytes;
-    if (this.#bytes <= keptBytesMax) return;
-    // A search from the start of a map passes its deleted entries, so it makes room for many.
-    for (const oldest of this.#kept.keys()) {
-      if (this.#bytes <= 0.9 * keptBytesMax) break;
-      this.#take(oldest);
+  #shrinkTo(bytes: number): void {
+    for (const oldest of this.#slots) {
+      if (this.#bytes <= bytes) break;
+      this.#slots.delete(oldest);
+      oldest.byId.delete(oldest.id);
+      this.#bytes -= oldest.bytes;
     }
   }
 }

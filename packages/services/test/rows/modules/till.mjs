@@ -7,7 +7,17 @@ const block = (/** @type {number} */ ms) =>
 
 export default defineDurableActor({
   state: { cents: 0, step: 0, cart: /** @type {{ total: number } | null} */ ({ total: 7 }) },
-  transactions: { steps: (all) => all.map(({ state }) => state.step) },
+  transactions: {
+    steps: (all) => all.map(({ state }) => state.step),
+    follow([one, model]) {
+      one.state.step = model.state.step;
+      return [one.state.step];
+    },
+    requireStep([one, other]) {
+      if (other.state.step === 0) throw new Error('no step');
+      return [one.state.step, other.state.step];
+    },
+  },
   methods: {
     set: ({ state }, step) => void Object.assign(state, { step }),
     hang({ state }) {
