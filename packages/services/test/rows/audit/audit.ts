@@ -309,6 +309,11 @@ class Audit {
       await Promise.all([disturb(), add(), sleep(2_000)]);
     }
     await untilGuessed();
+    await eventually(async () => {
+      const transact = () => this.lists.performOne(random, () => this.#performer(0));
+      if ((await this.#pooledAddress.countSent(['"guess"', '"link"'], transact)) === 0)
+        throw new Error('no transaction was guessed');
+    });
     if (how === 'leave') return void (await times(others.length, (at) => this.launch(at + 1, undefined)));
     for (const one of others) one.signal('SIGCONT');
     await this.#add(id, random, others[0]);

@@ -17,8 +17,8 @@ export interface Address extends Disposable {
   holdAnswerTo(text: string): Promise<() => void>;
   /** Holds back the server's answers once so many bytes have passed. It then resolves with the function that ends that. */
   holdAfter(bytes: number): Promise<() => void>;
-  /** How many packets with this text the clients have sent during the work. */
-  countSent(text: string, work: () => Promise<unknown>): Promise<number>;
+  /** How many packets with this text, or with all of these, the clients have sent during the work. */
+  countSent(text: string | readonly string[], work: () => Promise<unknown>): Promise<number>;
 }
 
 /** It is closed after the test. */
@@ -82,7 +82,7 @@ export async function openAddress(first: Target, delayMs = 0): Promise<Address> 
     async countSent(text, work) {
       let count = 0;
       onSent = (chunk) => {
-        if (chunk.includes(text)) count++;
+        if ([text].flat().every((one) => chunk.includes(one))) count++;
       };
       await work();
       return count;
