@@ -2,7 +2,14 @@
 import { builtInKey, checkCommandKey, wallTimeKey } from '@quorate/consensus/state/machine-extensions';
 import { expect, test, vi } from 'vitest';
 import { withKey } from '../../src/actors/caller/keyed-calls.ts';
-import { type ActorCounts, keyReused, runAgain } from '../../src/actors/message.ts';
+import {
+  type ActorCounts,
+  callExpired,
+  expiringKeyMsMin,
+  keyReused,
+  runAgain,
+} from '../../src/actors/message.ts';
+import { defineDurableActor } from '../../src/index.ts';
 import { checkoutOf, ttlMs } from './checkout.ts';
 import { call, Log, type Machine } from './log.ts';
 import { asOf } from './releases.ts';
@@ -32,6 +39,42 @@ test.each([
   expect(log.ask<ActorCounts>('counts')).toMatchObject(counts);
   // The repetition has used up the turn that its proposer had got.
   expect(log.ask('turn', 'a')).toBeNull();
+});
+
+test.each([
+  ['only enqueues', 'charge', [call('a', 'add')], { waitingJobs: 1 }],
+  ['leaves its actor absent', 'cancel', [], { waitingMessages: 1 }],
+])('a call with an expiry that %s counts once, although it outlasts its key', (_, method, before, counts) => {
+  const log = new Log([checkout, checkout]);
+  const expiring = [...keyed('k', method), undefined, log.stamp.ms + ttlMs / 4];
+  log.run(...before);
+  const frozen = log.prepare(1, expiring);
+  expect(log.run(expiring)).toEqual([null]);
+  log.stamp.ms += ttlMs / 2;
+  expect(log.run(expiring)).toEqual([null]);
+  log.stamp.ms += ttlMs;
+  log.run();
+  expect(kept(log, ['k'])).toBe(0);
+  expect(log.apply(frozen)).toEqual([runAgain]);
+  expect(log.apply(log.prepare(1, expiring))).toMatchObject([{ code: callExpired }]);
+  expect(log.ask<ActorCounts>('counts')).toMatchObject(counts);
+});
+
+test('the key of a call with an expiry outlives a short idempotencyTtlMs', () => {
+  const log = new Log([defineDurableActor({ state: {}, idempotencyTtlMs: 1, methods: { add: () => 1 } })]);
+  log.run([...keyed('long', 'add'), undefined, 2_000], keyed('short', 'add'));
+  log.stamp.ms += expiringKeyMsMin - 1;
+  log.run();
+  expect([kept(log, ['long']), kept(log, ['short'])]).toEqual([1, 0]);
+});
+
+test('beside 0.9.0 only the proposer checks an expiry, which has to be a whole number', () => {
+  const log = new Log([asOf('0.9.0', checkout)]);
+  const expiring = (key: string, atMs: unknown = 2_000) => [...keyed(key, 'add'), undefined, atMs];
+  const entry = log.prepare(0, expiring('k'));
+  log.stamp.ms = 2_000;
+  expect([...log.apply(entry), ...log.run(expiring('late'))]).toMatchObject([1, { code: callExpired }]);
+  expect(() => Reflect.get(machineOf(log), checkCommandKey)(expiring('k', 'soon'))).toThrow('expiresAtMs');
 });
 
 test('the first result takes precedence over the error of a proposer that has not seen the key', () => {

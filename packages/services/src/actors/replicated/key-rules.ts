@@ -14,9 +14,17 @@ export type KeysFrom = (version: number) => KnownKeys | undefined;
 /**
  * If so, the whole change is void. Its tag does not show that: a call that only enqueues leaves the tag unchanged, and
  * the tag of an absent actor recurs.
+ * @param nowMs the time by which keys are deleted
  */
-export function addsExistingKey(keys: IdempotencyKeys, id: string, added: readonly AddedKey[]): boolean {
-  return added.some(([key]) => keys.has(id, key));
+export function mayRepeatKey(
+  keys: IdempotencyKeys,
+  id: string,
+  added: readonly AddedKey[],
+  nowMs: number,
+): boolean {
+  return added.some(
+    ({ 0: key, 4: expiresAtMs }) => keys.has(id, key) || (expiresAtMs !== undefined && expiresAtMs <= nowMs),
+  );
 }
 
 /**

@@ -117,9 +117,13 @@ describe.concurrent('a table', { timeout: 180_000 }, () => {
     await old.set('a', { cents: 1 });
     await polled(cents).toBe('1');
     {
+      // The withdrawal is slow, so an `open` that did not wait for it would be noticed.
+      await server.sql(`CREATE FUNCTION deleted.delay() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(0.5); RETURN new; END $$;
+        CREATE TRIGGER delay AFTER UPDATE ON deleted.actor_defaults FOR EACH ROW EXECUTE FUNCTION deleted.delay()`);
       await using app = await shop.start({ ...doubled, table: undefined });
+      expect(await cents()).toMatch(/lacks the column cents/);
+      await server.sql('DROP FUNCTION deleted.delay CASCADE');
       expect(await app.items.get('a', patient)).toMatchObject({ cents: 2 });
-      await polled(cents).toMatch(/lacks the column cents/);
       // The older release asks for its columns, and the newer one objects.
       await server.sql(`CREATE TABLE deleted.heads (value bytea); GRANT INSERT ON deleted.heads TO shop;
         CREATE FUNCTION deleted.note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO deleted.heads VALUES (new.value); RETURN new; END $$;

@@ -81,6 +81,7 @@ export class InboxPoller {
     const { clock, waits } = this.#parts;
     this.#woken = new AbortController();
     const deadlineMs = clock.nowMs() + claimMs / 2;
+    const askedAtMs = clock.wallMs();
     const wanted = [...this.#loads].filter(
       ([, load]) =>
         load.receivers < loadMax.receivers && load.entries < loadMax.entries && load.bytes < loadMax.bytes,
@@ -96,7 +97,9 @@ export class InboxPoller {
       isBusy ||= entries.length > 0;
       for (const own of byReceiver(entries)) {
         const mayGoOn = (): boolean => !signal.aborted && clock.nowMs() < deadlineMs;
-        const serving = this.#serve(name, load, own, mayGoOn).finally(() => this.#serving.delete(serving));
+        const serving = this.#serve(name, load, own, mayGoOn, askedAtMs).finally(() =>
+          this.#serving.delete(serving),
+        );
         this.#serving.add(serving);
       }
     }
@@ -133,7 +136,13 @@ export class InboxPoller {
   }
 
   /** An entry is passed on only when the one before it has counted or was refused. */
-  async #serve(name: string, load: Load, entries: readonly Entry[], mayGoOn: () => boolean): Promise<void> {
+  async #serve(
+    name: string,
+    load: Load,
+    entries: readonly Entry[],
+    mayGoOn: () => boolean,
+    askedAtMs: number,
+  ): Promise<void> {
     const bytes = entries.reduce((sum, { packed, args }) => sum + (packed ?? JSON.stringify(args)).length, 0);
     const add = (sign: number): void => {
       load.receivers += sign;
@@ -147,7 +156,7 @@ export class InboxPoller {
       isBlocked ||= !mayGoOn();
       const outcome: Outcome = isBlocked
         ? { verdict: 'untried', isCertain: true }
-        : await this.#parts.receivers.deliver(name, entry);
+        : await this.#parts.receivers.deliver(name, entry, askedAtMs);
       const { verdict, isUnkept, isCertain } = outcome;
       if (verdict === 'done') this.#done.push(key);
       else

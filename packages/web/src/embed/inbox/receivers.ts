@@ -1,12 +1,13 @@
 /** Makes the call of one entry. Claims only save work: it is the idempotency key that makes an entry count once. */
 import { callTimeoutMsDefault, checkOptionNames } from '@quorate/consensus/client/waiting-call';
-import { type CodedError, hasCode, messageOf, optionInvalid } from '@quorate/core';
+import { type CodedError, hasCode, invariant, messageOf, optionInvalid } from '@quorate/core';
 import {
   type DurableActors,
   handlersOfOpened,
   internalsOfOpened,
 } from '@quorate/services/actors/durable-actors';
 import { type Handlers, lookUp } from '@quorate/services/actors/handlers';
+import { expiringKeyMsMin } from '@quorate/services/actors/message';
 import { checkName, invalid } from '@quorate/services/format/limits';
 import { fromStored, toStored } from '@quorate/services/format/value';
 import type { Jobs } from '@quorate/services/jobs/jobs';
@@ -124,8 +125,8 @@ export class Receivers {
     return name;
   }
 
-  /** Never rejects. */
-  async deliver(name: string, entry: Entry): Promise<Outcome> {
+  /** Never rejects. @param askedAtMs a wall time before the entry was claimed */
+  async deliver(name: string, entry: Entry, askedAtMs: number): Promise<Outcome> {
     if (entry.format > entryFormat)
       return { verdict: 'failed', error: 'it needs a later release of Quorate', isCertain: true };
     const { method, packed } = entry;
@@ -138,22 +139,20 @@ export class Receivers {
       // No code can take what is not a value, such as JSON with a field __proto__. A call has a list around its arguments.
       if (receiver.runs === undefined) toStored([args], argsBytesMax + 1);
       mayHeal = receiver.runs === undefined;
-      return await call(receiver, entry, method, this.argumentsFor(name, method, args));
+      return await call(receiver, entry, method, this.argumentsFor(name, method, args), askedAtMs);
     } catch (error) {
       const { code, details } = Object(error) as Partial<CodedError>;
       const cause = code === 'ERR_COMMAND_FAILED' ? details?.['code'] : code;
-      if (!mayHeal && finalCodes.includes(cause as string))
-        return {
-          verdict: 'refused',
-          error: textOf(error),
-          code: cause as string,
-          isCertain: true,
-          isUnkept: true,
-        };
+      const text = textOf(error);
+      if (mayHeal || !finalCodes.includes(cause as string))
+        return { verdict: 'failed', error: text, isCertain: codesWithoutEffect.includes(code as string) };
+      if (entry.doubtMs === null || cause === 'ERR_OPTION_INVALID')
+        return { verdict: 'refused', error: text, code: cause as string, isCertain: true, isUnkept: true };
+      // No key keeps this refusal, so it says nothing about an earlier attempt, which may have counted or may yet arrive.
+      // The call of a run is repeated, because only a leader of 0.9.0 keeps no verdict.
       return {
-        verdict: 'failed',
-        error: textOf(error),
-        isCertain: codesWithoutEffect.includes(code as string),
+        verdict: method === null ? 'doubtful' : 'failed',
+        error: `an interrupted attempt may count, but this one was refused: ${text}`,
       };
     }
   }
@@ -194,10 +193,13 @@ async function call(
   { key, round, id, doubtMs }: Entry,
   method: string,
   checked: unknown[],
+  askedAtMs: number,
 ): Promise<Outcome> {
   const idempotencyKey = `inbox:${key}:${round}`;
   const args = runs?.forActor(method, checked, idempotencyKey) ?? checked;
-  const { hasKey, replay } = internalsOfOpened.get(actors) ?? {};
+  const internals = internalsOfOpened.get(actors);
+  invariant(internals !== undefined, 'the actors of an app are open');
+  const { hasKey, replay, until } = internals;
   const outcomeOf = (result: unknown): Outcome => {
     const refusal = runs?.refusalOf(id, method, args, result);
     return refusal
@@ -208,8 +210,8 @@ async function call(
     runs !== undefined && method === 'start' && hasCode(error, 'ERR_CONFLICT');
   const formerOutcome = async () => outcomeOf(await runs?.verdictOfFormerStart(id, args));
   const keptOutcome = async (): Promise<Outcome | undefined> => {
-    if (!(await hasKey?.(id, idempotencyKey))) return undefined;
-    return replay?.(id, idempotencyKey, method, args).then(outcomeOf, (error: CodedError) => {
+    if (!(await hasKey(id, idempotencyKey))) return undefined;
+    return replay(id, idempotencyKey, method, args).then(outcomeOf, (error: CodedError) => {
       if (isFormerStart(error)) return formerOutcome();
       if (!mayBeRejection(error)) throw error;
       const { code, details } = error.details;
@@ -230,7 +232,9 @@ async function call(
     return (await keptOutcome()) ?? { verdict: 'doubtful', error };
   }
   const timeoutMs = doubtMs === null ? callTimeoutMsDefault : Math.min(callTimeoutMsDefault, keptMs / 4);
-  const methods = actors.at(id, { idempotencyKey, timeoutMs });
+  // No key of this entry has used more than half of its life. The last quarter allows for clocks that differ.
+  const expiresAtMs = Math.floor(askedAtMs + Math.max(keptMs, expiringKeyMsMin) / 4);
+  const methods = until(expiresAtMs, id, { idempotencyKey, timeoutMs });
   try {
     return outcomeOf(await Reflect.get(methods, method)(...args));
   } catch (error) {

@@ -3,7 +3,9 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
+import { internalsOfOpened } from '@quorate/services/actors/durable-actors';
+import { runsOfOpened } from '@quorate/services/workflows/workflows';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { quorateCommand } from '../../../../../test/install/embed/room-app.ts';
 import { password, urlOf } from '../../../../storage/test/stores/postgres/real-postgres.ts';
 import {
@@ -166,6 +168,67 @@ test.each(['rows', 'log'] as const)(
     expect(await shop.jobs.wait('lost', patient)).toBe(7);
   },
 );
+
+test.each(['rows', 'log'] as const)(
+  'a call that was claimed long ago has no effect, in the %s',
+  async (actors) => {
+    const shop = await openShop({ storage: { postgres: { ...postgres.newPrefix(), actors } } });
+    await shop.workflows.order.at('o', patient).start(0);
+    // To the thread of the node, this is a call that has lain in its mailbox for seven hours.
+    const past = vi.spyOn(shop.cluster.clock, 'wallMs').mockImplementation(() => Date.now() - 7 * 3_600_000);
+    onTestFinished(() => past.mockRestore());
+    await (await commit(shop, () => undefined)).delivered(patient);
+    await shop.sql(send('a', 'add', 1), `SELECT inbox.send('order', 'o', 'append', '["lines", 4]')`);
+    await until(shop, "count(*) = 2 FROM inbox.entries WHERE error LIKE '%so late%' AND state = 'waiting'");
+    expect(await shop.tokensOf('a')).toBeUndefined();
+    past.mockRestore();
+    await until(shop, 'count(*) = 0 FROM inbox.entries');
+    expect(await shop.tokensOf('a')).toEqual([1]);
+  },
+);
+
+test('a commit of rows that arrives after the expiry of its call stores nothing', async () => {
+  const shop = await openShop();
+  const { ledger } = shop.actors;
+  await ledger.at('other', patient).add(0);
+  // The load passes this lock, and the commit waits for it.
+  const blocker = await begin();
+  await blocker.query('LOCK quorate.actor_states IN SHARE MODE');
+  const expiresAtMs = Date.now() + 1_000;
+  const methods = internalsOfOpened.get(ledger)?.until(expiresAtMs, 'a', { idempotencyKey: 'k', ...patient });
+  const outcome = Reflect.get(Object(methods), 'add')(1).catch((error: unknown) => error);
+  await blocker.query('SELECT pg_sleep_until(to_timestamp($1))', [expiresAtMs / 1_000 + 0.05]);
+  await blocker.query('COMMIT');
+  expect(await outcome).toMatchObject({
+    code: 'ERR_OUTCOME_UNKNOWN',
+    message: expect.stringContaining('so late'),
+  });
+  expect(await shop.tokensOf('a')).toBeUndefined();
+});
+
+test('a job whose id is taken is not refused while an earlier attempt may store it, and holds back no other', async () => {
+  const shop = await openShop();
+  const enqueue = (input: number) => `SELECT inbox.enqueue('echo', '${input}', '{"id": "taken"}')`;
+  await shop.jobs.enqueue(shop.tasks.echo, 1, { id: 'taken', ...patient });
+  await shop.sql(interrupted(enqueue(2)), enqueue(3), enqueue(1));
+  await until(
+    shop,
+    "string_agg(args->>0 || ' ' || state, ', ' ORDER BY number) = '2 doubtful, 3 refused' FROM inbox.entries",
+  );
+});
+
+test('an append in doubt is refused only once its key keeps that', async () => {
+  const shop = await openShop();
+  const runs = runsOfOpened.get(shop.workflows.order) ?? expect.unreachable();
+  // A leader of 0.9.0 ignores the argument that asks for a verdict.
+  const asFormerly = vi.spyOn(runs, 'forActor').mockImplementation((_, args) => args);
+  await shop.sql(`BEGIN; SELECT inbox.send('order', 'absent', 'append', '["lines", 4]');
+    UPDATE inbox.entries SET claims = 1, in_doubt_since = now(); COMMIT`);
+  await until(shop, 'error IS NOT NULL FROM inbox.entries');
+  expect(await shop.sql('SELECT state FROM inbox.entries')).toBe('waiting');
+  asFormerly.mockRestore();
+  await until(shop, "state = 'refused' FROM inbox.entries");
+});
 
 test('a refusal that no key keeps is void once another instance has claimed the entry', async () => {
   const shop = await openShop();

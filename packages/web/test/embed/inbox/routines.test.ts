@@ -7,5 +7,5 @@ import { inboxPart } from '../../../src/embed/inbox/inbox-schema.ts';
 test('a change of the routines of the inbox has a new revision', () => {
   const digest = createHash('sha256').update(inboxPart.routines).digest('hex').slice(0, 16);
   // This revision is not released.
-  expect({ revision: inboxPart.revision, digest }).toEqual({ revision: 1, digest: '7252fbd336c0693f' });
+  expect({ revision: inboxPart.revision, digest }).toEqual({ revision: 1, digest: '34569c4ac6da2408' });
 });

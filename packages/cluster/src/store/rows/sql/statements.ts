@@ -7,7 +7,7 @@ import { catalog } from './catalog.ts';
 import { changes } from './changes.ts';
 import { collections } from './collections.ts';
 import { commits, counts } from './commits.ts';
-import { revision, s, schemaName, settings } from './dialect.ts';
+import { revision, s, schemaName, serverMs, settings } from './dialect.ts';
 import { founding, refuseOrphans } from './founding.ts';
 import { inspection } from './inspection.ts';
 import { jobs } from './jobs.ts';
@@ -83,7 +83,7 @@ BEGIN
   IF has_markers IS NOT TRUE THEN
     IF caller->>'markers' IS DISTINCT FROM ${s}.actor_markers_1(h) THEN RAISE 'a table was emptied or reloaded'; END IF;
   END IF;
-  RETURN json_build_array(result, counts);
+  RETURN json_build_array(result, counts, ${serverMs});
 END $$;
 
 -- It commits by itself, so a client that freezes holds no lock.
