@@ -8,7 +8,7 @@ test('the paths leave out what no dot can name, and all kinds of handlers count'
   const { paths, migrations, isReliedOn } = handlersOf(
     defineDurableActor({
       state: {
-        on: { method: 0, timer: 0, reply: 0, '2030-01-01': 0 },
+        on: { method: 0, timer: 0, reply: 0, transaction: 0, '2030-01-01': 0 },
         list: [{ item: 0 }],
         map: new Map([['a', 0]]),
       },
@@ -16,10 +16,12 @@ test('the paths leave out what no dot can name, and all kinds of handlers count'
       methods: { read: ({ state }) => state.on.method },
       timers: { due: ({ state }) => void state.on.timer++ },
       replies: { done: ({ state }) => void state.on.reply++ },
+      transactions: { both: ([one]) => one?.state.on.transaction },
     }),
   ).nestedDefaults();
-  expect([migrations, paths]).toEqual([1, ['on', 'on.method', 'on.timer', 'on.reply', 'list', 'map']]);
-  expect(['on.method', 'on.timer', 'on.reply'].map(isReliedOn)).toEqual([true, true, true]);
+  const nested = ['on.method', 'on.timer', 'on.reply', 'on.transaction'];
+  expect([migrations, paths]).toEqual([1, ['on', ...nested, 'list', 'map']]);
+  expect(nested.filter(isReliedOn)).toEqual(nested);
 });
 
 test.each([
@@ -28,6 +30,16 @@ test.each([
   ['cents > state.limits\n  .daily.max', ['limits.daily', 'limits.daily.max']],
   ['cents > state.limits.daily?.max', ['limits.daily.max']],
   ['cents > state["limits"]?.[\'daily\']', ['limits.daily']],
+  ['const { single, daily } = state.limits; cents > daily', ['limits.daily']],
+  ['let{daily:d}=e.state.limits,x=1', ['limits.daily']],
+  ['const {\n  max,\n} = state.limits.daily\nreturn max', ['limits.daily', 'limits.daily.max']],
+  ['const { daily = 5 } = state.limits', []],
+  ['const { daily: cap } = state.limits; cents > (cap ?? 5)', []],
+  ['const { daily } = state.limits; cents > daily?.max', ['limits.daily.max']],
+  ['const { daily } = state.limits[plan]', []],
+  ['const { daily } = limits(plan)', []],
+  ['const { daily } = { daily: 5, ...state.limits }', []],
+  ['const { ...daily } = state.limits', []],
   ['cents > (state.limits.daily ?? 5)', []],
   ['cents > (state.limits["daily"] ?? 5)', []],
   ['cents > (state.limits.daily?.max ?? 5)', []],
