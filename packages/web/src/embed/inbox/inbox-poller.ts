@@ -1,5 +1,5 @@
 /** Takes entries from the inbox, and passes on those of each receiver in their order. */
-import type { Clock } from '@quorate/core';
+import type { Clock, Timer } from '@quorate/core';
 import { pause } from '@quorate/core/internal';
 import { repeat } from '@quorate/services/client/repeat';
 import type { DeliveryWaits, Progress } from './delivery-waits.ts';
@@ -40,6 +40,8 @@ const loadMax = { receivers: 512, entries: 4_096, bytes: 2 ** 24 };
 const pollMs = { min: 4, whileScanning: 50, max: 250 };
 /** What a poll may take for each entry and each wait. The rest of its time is spent on dead or blocked rows. */
 const workMs = 0.25;
+/** So much of the time without polls counts as rest for later ones. A lone entry needs two, and waits before neither. */
+const savedRestMsMax = 50;
 const warnEveryMs = 10_000;
 
 export class InboxPoller {
@@ -53,6 +55,9 @@ export class InboxPoller {
   readonly #warnedAtMs = new Map<string, number>();
   #pollMs = pollMs.min;
   #woken = new AbortController();
+  #wakeTimer: Timer | undefined;
+  /** No poll begins before this time. */
+  #restedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: PollerParts) {
     this.#parts = parts;
@@ -61,10 +66,16 @@ export class InboxPoller {
     );
   }
 
-  /** Something is about to change. */
+  /** The next poll is likely to have work. */
   readonly wake = (): void => {
     this.#pollMs = pollMs.min;
     this.#woken.abort(null);
+  };
+
+  /** For an entry whose transaction is still open. A poll now would miss it, and delay the one that finds it. */
+  readonly wakeSoon = (): void => {
+    this.#pollMs = pollMs.min;
+    this.#wakeTimer ??= this.#parts.clock.after(pollMs.min, this.wake);
   };
 
   /** After the signal, it lets the calls in flight end, and hands the other entries back. Never rejects. */
@@ -80,6 +91,8 @@ export class InboxPoller {
   async #poll(signal: AbortSignal): Promise<void> {
     const { clock, waits } = this.#parts;
     this.#woken = new AbortController();
+    this.#wakeTimer?.cancel();
+    this.#wakeTimer = undefined;
     const deadlineMs = clock.nowMs() + claimMs / 2;
     const askedAtMs = clock.wallMs();
     const wanted = [...this.#loads].filter(
@@ -109,8 +122,11 @@ export class InboxPoller {
       : Math.min(2 * this.#pollMs, isScanning ? pollMs.whileScanning : pollMs.max);
     // Beside an old snapshot, no dead row is removed, and every poll has to step over all of them.
     const restMs = Math.max(pollMs.min, 10 * (tookMs - work * workMs));
-    await pause(clock, restMs, signal);
-    if (this.#pollMs > restMs) await pause(clock, this.#pollMs - restMs, this.#woken.signal);
+    const nowMs = clock.nowMs();
+    this.#restedAtMs = Math.max(this.#restedAtMs, nowMs - savedRestMsMax) + restMs;
+    const owedMs = Math.max(0, this.#restedAtMs - nowMs);
+    if (owedMs > 0) await pause(clock, owedMs, signal);
+    if (this.#pollMs > owedMs) await pause(clock, this.#pollMs - owedMs, this.#woken.signal);
   }
 
   /** One statement stores the outcomes, claims entries, and looks at the awaited transactions. */

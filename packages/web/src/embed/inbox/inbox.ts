@@ -62,7 +62,7 @@ export class Inbox {
       schema,
       owner,
       receivers,
-      onSent: poller.wake,
+      onSent: poller.wakeSoon,
       untilDelivered(token, options) {
         poller.wake();
         return waits.wait(token, options, () => poller.failure);
