@@ -42,20 +42,23 @@ const layoutOf = (s: string, kind: string): string =>
 const statusOf = (s: string, kind: string): string =>
   `(SELECT get_byte(value, 0) FROM ${s}.actor_entries WHERE kind = ${kind} AND collection = 0 AND key = ${keyOf('00')})`;
 const layout = "convert_from(value, 'UTF8')::jsonb";
-/** Each query reads the keys once, so a view that is out of date shows no value that has changed its meaning. */
 const fromLayout = (what: string): string => `(SELECT ${what} ${layoutOf('%1$I', '%2$s')})`;
-const columnKey = fromLayout(`${layout}->'columns'->%6$L->>0`);
+const columnKey = 'l.keys[%6$s]';
 
-/** Further arguments: the place of the column in the layout, its name, its type, and the texts around its key. */
+/** Further arguments: the position of the column in the layout, its name, its type, and the texts around its key. */
 const columnTemplate = (v: string): string =>
   `CASE WHEN d.doc ? ${columnKey} THEN %9$s${columnKey}%10$s::%8$s
-      ELSE ${v}.lacks_1(%3$L, %1$I.actor_id_1(e.key), %7$L, d.doc->>'_', ${columnKey} IS NULL)::%8$s END`;
+      ELSE ${v}.lacks_1(%3$L, %1$I.actor_id_1(e.key), %7$L, d.doc->>'_', ${columnKey} = '')::%8$s END`;
 
-/** Further argument: the places of the columns. */
-const problemTemplate = `CASE WHEN NOT d.doc ?& ${fromLayout(`ARRAY(SELECT coalesce(${layout}->'columns'->place->>0, '') FROM unnest(%6$L::text[]) place)`)}
-      THEN coalesce(d.doc->>'_', 'stale') END`;
+const problem = "CASE WHEN NOT d.doc ?& l.keys THEN coalesce(d.doc->>'_', 'stale') END";
 
-const sourceTemplate = (v: string): string => `%1$I.actor_entries e,
+/**
+ * Further argument: the places of the columns. Each query reads their keys, so a view that is out of date shows no value
+ * that has changed its meaning. One subquery does so for all, because to plan one takes longer than to find an actor.
+ */
+const sourceTemplate = (v: string): string => `
+      (SELECT ${fromLayout(`ARRAY(SELECT coalesce(${layout}->'columns'->place->>0, '') FROM unnest(%6$L::text[]) place)`)} AS keys OFFSET 0) l,
+      %1$I.actor_entries e,
       LATERAL (SELECT convert_from(substr(e.value, ${tableShapeBytes + 2}), 'UTF8')::jsonb AS doc OFFSET 0) d
     WHERE kind = %2$s AND ${records} AND (SELECT ${v}.require_1(%3$L, CASE
       WHEN (SELECT name FROM ${v}._owner) IS DISTINCT FROM %4$L THEN 'its schema has another owner, whose app has not replaced it'
@@ -140,10 +143,10 @@ BEGIN
         FROM json_object_keys(stored) WITH ORDINALITY x (place, position)),
       wanted (name, type, position, value) AS (
         SELECT 'id', 'text'::regtype, 0, format('%I.actor_id_1(e.key)', home)
-        UNION ALL SELECT name, type, position, format($sql$${columnTemplate(v)}$sql$, ${placed}, place, name, type,
+        UNION ALL SELECT name, type, position, format($sql$${columnTemplate(v)}$sql$, ${placed}, position, name, type,
           CASE type WHEN 'jsonb'::regtype THEN 'nullif(d.doc->' ELSE '(d.doc->>' END,
           CASE type WHEN 'jsonb'::regtype THEN ', ''null'')' ELSE ')' END) FROM declared
-        UNION ALL SELECT '_problem', 'text'::regtype, 1000, format($sql$${problemTemplate}$sql$, ${placed}, ARRAY(SELECT place FROM declared))),
+        UNION ALL SELECT '_problem', 'text'::regtype, 1000, $sql$${problem}$sql$),
       present AS (SELECT attname::text AS name, atttypid::regtype AS type, attnum FROM pg_attribute WHERE attrelid = former AND attnum > 0),
       merged AS (SELECT name, p.type, attnum, position, CASE WHEN w.type = coalesce(p.type, w.type) THEN value END AS value
         FROM wanted w FULL JOIN present p USING (name))
@@ -164,7 +167,7 @@ BEGIN
     END;
   END LOOP;
 
-  source := format($sql$${sourceTemplate(v)}$sql$, ${placed});
+  source := format($sql$${sourceTemplate(v)}$sql$, ${placed}, ARRAY(SELECT json_object_keys(stored)));
   stamp := '${mark}' || left(encode(sha256(convert_to(list || source, 'UTF8')), 'hex'), 16);
   -- A start that changes nothing takes no exclusive lock, and so does not wait for a long query.
   IF strpos(coalesce(pg_get_viewdef(former), ''), stamp) = 0 THEN

@@ -109,6 +109,18 @@ describe.concurrent('a view', { timeout: 120_000 }, () => {
     );
   });
 
+  test('is planned with no subquery for each column', async () => {
+    await using site = new Site();
+    const shop = new Shop(site, server, 'wide');
+    const names = Array.from({ length: 12 }, (_, at) => `c${at}`);
+    const each = <Value>(value: Value) => Object.fromEntries(names.map((name) => [name, value]));
+    const app = await shop.start({ state: each(0), table: each('integer' as const) });
+    await app.set('i1', { c1: 1, c10: 10 });
+    await shop.until('SELECT c0, c1, c10 FROM $VIEW', '0|1|10');
+    const plan = await shop.read("EXPLAIN SELECT * FROM $VIEW WHERE id = 'i1'");
+    expect(plan.match(/ on actor_defaults/g)).toHaveLength(2);
+  });
+
   test('raises for the one value that it lacks, and the health names the actor', async () => {
     await using site = new Site();
     const shop = new Shop(site, server, 'misfits');
