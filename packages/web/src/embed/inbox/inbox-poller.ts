@@ -151,7 +151,7 @@ export class InboxPoller {
     return answer;
   }
 
-  /** An entry is passed on only when the one before it has counted or was refused. */
+  /** An entry counts only when the one before it has counted or was refused. */
   async #serve(
     name: string,
     load: Load,
@@ -166,14 +166,26 @@ export class InboxPoller {
       load.bytes += sign * bytes;
     };
     add(1);
+    const { receivers } = this.#parts;
+    // Many receivers share their commits anyway, and more calls in flight would delay those of the app.
+    const goTogether =
+      load.entries <= loadMax.receivers && mayGoOn() && receivers.takesTogether(name, entries);
+    const attempts = goTogether
+      ? entries.map((entry, at) => receivers.deliver(name, entry, askedAtMs, entries[at - 1]))
+      : [];
     let isBlocked = false;
-    for (const entry of entries) {
+    for (const [at, entry] of entries.entries()) {
       const { key, claims, round, doubtMs } = entry;
-      isBlocked ||= !mayGoOn();
-      const outcome: Outcome = isBlocked
-        ? { verdict: 'untried', isCertain: true }
-        : await this.#parts.receivers.deliver(name, entry, askedAtMs);
-      const { verdict, isUnkept, isCertain } = outcome;
+      let outcome = await attempts[at];
+      // A follower may have failed only because it did not share the commit of the one before.
+      if (outcome === undefined || (at > 0 && outcome.verdict === 'failed')) {
+        const isCertain = outcome === undefined || outcome.isCertain === true;
+        isBlocked ||= !isCertain || !mayGoOn();
+        outcome = isBlocked
+          ? { verdict: 'untried', isCertain }
+          : await receivers.deliver(name, entry, askedAtMs);
+      }
+      const { verdict, isUnkept, isCertain }: Outcome = outcome;
       if (verdict === 'done') this.#done.push(key);
       else
         this.#others.push({

@@ -125,8 +125,18 @@ export class Receivers {
     return name;
   }
 
-  /** Never rejects. @param askedAtMs a wall time before the entry was claimed */
-  async deliver(name: string, entry: Entry, askedAtMs: number): Promise<Outcome> {
+  /** Whether these entries of one receiver can each follow the one before. One in doubt may not run at all. */
+  takesTogether(name: string, entries: readonly Entry[]): boolean {
+    const isRun = this.#receivers.get(name)?.runs !== undefined;
+    return !isRun && entries.every(({ method, doubtMs }) => method !== null && doubtMs === null);
+  }
+
+  /**
+   * Never rejects.
+   * @param askedAtMs a wall time before the entry was claimed
+   * @param former an entry in flight. Unless that counts or is refused, this one fails without effect
+   */
+  async deliver(name: string, entry: Entry, askedAtMs: number, former?: Entry): Promise<Outcome> {
     if (entry.format > entryFormat)
       return { verdict: 'failed', error: 'it needs a later release of Quorate', isCertain: true };
     const { method, packed } = entry;
@@ -139,7 +149,7 @@ export class Receivers {
       // No code can take what is not a value, such as JSON with a field __proto__. A call has a list around its arguments.
       if (receiver.runs === undefined) toStored([args], argsBytesMax + 1);
       mayHeal = receiver.runs === undefined;
-      return await call(receiver, entry, method, this.argumentsFor(name, method, args), askedAtMs);
+      return await call(receiver, entry, method, this.argumentsFor(name, method, args), askedAtMs, former);
     } catch (error) {
       const { code, details } = Object(error) as Partial<CodedError>;
       const cause = code === 'ERR_COMMAND_FAILED' ? details?.['code'] : code;
@@ -188,14 +198,20 @@ export function unpacked<Value>(packed: string): Value {
   return fromStored(new Uint8Array(Buffer.from(packed, 'base64')));
 }
 
+function idempotencyKeyOf({ key, round }: Entry): string {
+  return `inbox:${key}:${round}`;
+}
+
 async function call(
   { actors, handlers, runs }: Receiver,
-  { key, round, id, doubtMs }: Entry,
+  entry: Entry,
   method: string,
   checked: unknown[],
   askedAtMs: number,
+  former: Entry | undefined,
 ): Promise<Outcome> {
-  const idempotencyKey = `inbox:${key}:${round}`;
+  const { id, doubtMs } = entry;
+  const idempotencyKey = idempotencyKeyOf(entry);
   const args = runs?.forActor(method, checked, idempotencyKey) ?? checked;
   const internals = internalsOfOpened.get(actors);
   invariant(internals !== undefined, 'the actors of an app are open');
@@ -234,7 +250,7 @@ async function call(
   const timeoutMs = doubtMs === null ? callTimeoutMsDefault : Math.min(callTimeoutMsDefault, keptMs / 4);
   // No key of this entry has used more than half of its life. The last quarter allows for clocks that differ.
   const expiresAtMs = Math.floor(askedAtMs + Math.max(keptMs, expiringKeyMsMin) / 4);
-  const methods = until(expiresAtMs, id, { idempotencyKey, timeoutMs });
+  const methods = until(expiresAtMs, id, { idempotencyKey, timeoutMs }, former && idempotencyKeyOf(former));
   try {
     return outcomeOf(await Reflect.get(methods, method)(...args));
   } catch (error) {

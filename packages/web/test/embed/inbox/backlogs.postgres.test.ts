@@ -63,6 +63,33 @@ test('failing receivers with backlogs, and a name that no instance has, delay no
   expect(await count(shop)).toBe(8_000);
 });
 
+test('the entries of one actor share commits, and none passes one that fails', async () => {
+  const shop = await openShop();
+  const commits = async () =>
+    Number(
+      await shop.sql(
+        "SELECT max(number) FROM quorate.actor_commits WHERE made > now() - interval '1 hour' AND home = (SELECT max(home) FROM quorate.actor_commits)",
+      ),
+    );
+  const tokens = Array.from({ length: 96 }, (_, at) => at);
+  const before = await commits();
+  await commit(shop, async ({ actors }) => {
+    const ledger = actors.ledger.at('a');
+    for (const token of tokens) await (token === 40 ? ledger.refuse(token) : ledger.add(token));
+    await ledger.set('isBroken', true);
+    await ledger.add('late');
+    await ledger.set('isBroken', false);
+  });
+  await eventually(async () => expect(await count(shop, 'failures > 0')).toBe(1));
+  expect((await commits()) - before).toBeLessThan(tokens.length / 2);
+  expect(await shop.actors.ledger.get('a', patient)).toMatchObject({
+    tokens: tokens.toSpliced(40, 1),
+    isBroken: true,
+  });
+  expect(await count(shop, "state = 'waiting'")).toBe(2);
+  expect(await count(shop, "state = 'refused'")).toBe(1);
+});
+
 async function drain(length: number, receivers: number) {
   const shop = await openShop();
   await shop.sql(backlog(length, 'counter', `(n % ${receivers})::text`));
