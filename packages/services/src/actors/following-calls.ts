@@ -9,6 +9,12 @@ import { isTransaction } from './transactions.ts';
 
 export const followingMethod = 'quorate.follow';
 
+/**
+ * A follower waits no longer for the call before it. Behind slow handlers, it would outlast the claim of its entry, which
+ * would then be in doubt although nothing has failed.
+ */
+export const followMsMax = 1_000;
+
 /** It has no ticket, because the outcome of a slow handler commits in a later entry. */
 export function following(formerKey: string, [kind, id, method, args, , ...rest]: KeyedCall): KeyedCall {
   return [kind, id, followingMethod, [formerKey, method, ...args], 0, ...rest];

@@ -5,6 +5,8 @@ import { World } from '@quorate/simulation/internal';
 import { expect, test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { firstWindow } from '../../src/actors/caller/call-queue.ts';
+import { internalsOfOpened } from '../../src/actors/durable-actors.ts';
+import { followMsMax } from '../../src/actors/following-calls.ts';
 import { type Postponement, timersBehind, turnMs } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
 import { call } from './log.ts';
@@ -117,6 +119,24 @@ test.for(Object.entries<Way>(ways))(
       expect(warnings()).toContain('the timer "ring" of the actor "b" is slow');
     }),
 );
+
+test('calls that follow slow ones give up without effect, before the claim of their entries ends', () =>
+  play(oneNode, async ({ world, workers, at }) => {
+    const beganAtMs = world.time.nowMs;
+    const outcomes = await times(32, (note) => {
+      const options = { ...patient, idempotencyKey: `${note}` };
+      const formerKey = note === 0 ? undefined : `${note - 1}`;
+      const worker = internalsOfOpened.get(workers)?.until(2 ** 50, 'a', options, formerKey);
+      return (worker as ReturnType<typeof at>).work(300, note).then(
+        () => note,
+        ({ code }) => code,
+      );
+    });
+    expect(world.time.nowMs - beganAtMs).toBeLessThan(2 * followMsMax);
+    const done = await at('a').look();
+    expect(done.length).toBeGreaterThan(1);
+    expect(outcomes).toEqual([...done, ...Array(32 - done.length).fill('ERR_OVERLOADED')]);
+  }));
 
 test('many slow calls leave a thread free, and the spare threads end afterwards', () =>
   play(oneNode, async ({ world, process, runs, at, slowestDuring }) => {
