@@ -5,7 +5,7 @@
 
 import type { Actor } from '../actor.ts';
 import type { Load } from '../message.ts';
-import type { Effects } from '../replicated/effects.ts';
+import { type Effects, holdingTag } from '../replicated/effects.ts';
 import type { Writes } from '../writes.ts';
 
 /** The result of a chain of entries, each of which builds on the one before. */
@@ -62,7 +62,9 @@ export class InFlight {
     // This also forgets earlier entries that were lost, or were duplicates.
     while (this.outputs[0] !== undefined && this.outputs[0].tag <= tag) this.outputs.shift();
     if (this.outputs.length === 0) return this.#actors.clear();
-    changes.forEach(({ 0: id }, at) => {
+    changes.forEach(({ 0: id, 1: baseTag }, at) => {
+      // A hold is never stored, and is no part of a chain.
+      if (baseTag === holdingTag) return;
       const chain = this.#actors.get(id);
       if (chain && tag >= (stored[at] ? chain.lastTag : chain.firstTag)) this.#actors.delete(id);
       else if (chain?.writes.length && stored[at]) chain.writes = chain.writes.filter((one) => one.tag > tag);

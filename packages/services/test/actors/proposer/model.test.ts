@@ -238,8 +238,13 @@ function textOf(answer: unknown): unknown {
   return (answer as Partial<Error>).message ?? decoded(answer as StoredValue);
 }
 
-async function playSeeds(setting: Setting, check?: (play: Play) => void): Promise<void> {
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+/** @param kept seeds that once failed */
+async function playSeeds(
+  setting: Setting,
+  check?: (play: Play) => void,
+  kept: readonly number[] = [],
+): Promise<void> {
+  for (const seed of [...kept, ...Array.from({ length: seeds }, (_, at) => firstSeed + at)]) {
     const play = new Play(seed, setting);
     try {
       await play.world.complete('all work', play.run(), 60_000);
@@ -270,6 +275,8 @@ test('without faults, the outcome of a slow call is wasted only before its metho
       const [, ...later] = model.runs.filter((run) => run.cause === 'call' && run.durationMs > slowHandlerMs);
       expect(wastedRunsOf(model).filter((run) => later.includes(run))).toEqual([]);
     },
+    // An entry both holds an actor and changes it.
+    [41_023],
   ));
 
 const rivals = { proposers: 3, hasRivals: true };
