@@ -2,6 +2,7 @@
  * The transactions of the newest database libraries, and their tools for migrations, beside the inbox and the views. Needs
  * the npm registry and PostgreSQL. `QUORATE_APPS` keeps the installed packages.
  */
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -81,8 +82,12 @@ async function expectTransactionsToWork(app: App, libraries: string): Promise<vo
 
 test('the newest libraries pass their transactions, and their tools leave the schemas alone', async () => {
   await using server = await RealPostgres.start();
+  // Prisma's command refuses other versions of these than its own, and they are not always released together.
+  const versions = JSON.parse(
+    execFileSync('npm', ['view', 'prisma', 'dependencies', '--json'], { encoding: 'utf8' }),
+  );
   const prisma = ['postgres', 'framework', 'family-sql', 'target-postgres', 'toolchain'].map(
-    (part) => `@prisma/orm-${part}`,
+    (part) => `@prisma/orm-${part}@${versions[`@prisma/orm-${part}`]}`,
   );
   const packages = ['pg', 'postgres', 'knex', 'kysely', 'drizzle-orm', 'drizzle-kit', 'prisma', ...prisma];
   const app = await appWith('inbox', packages, server.url);
