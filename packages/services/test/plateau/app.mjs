@@ -84,7 +84,7 @@ async function readAccounts(actors) {
   return found;
 }
 
-/** @returns the payers for whom a query or the view differs from a scan. No call may be under way. */
+/** @returns the payers for whom a query or the view differs from a scan. No call may be in flight. */
 async function comparePayers() {
   const scanned = [];
   for await (const { id, state } of payers.list('', patient)) scanned.push({ id, state });
