@@ -102,7 +102,7 @@ async function query(url: string, text: string): Promise<Record<string, number>[
   return rows;
 }
 
-/** No call is under way during a sample, so an entry is one that was left behind. */
+/** No call is in flight during a sample, so an entry is one that was left behind. */
 async function measureInbox(url: string): Promise<Record<string, number>> {
   const text = `SELECT count(*)::int AS "rows: inbox",
     pg_total_relation_size('quorate_inbox.entries')::float / 2 ^ 20 AS "table: inbox" FROM quorate_inbox.entries`;
