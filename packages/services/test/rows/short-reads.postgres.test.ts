@@ -32,8 +32,9 @@ test('short reads answer like the ordinary path, and leave every doubt to it', a
   const ask = ([routine, request]: readonly [string, object], more: object) =>
     value("actor_serve_1($1, $2, $3, '')", [routine, { ...caller, ...more }, { kind, ...request }]);
 
+  // Only the ordinary path appends the server's time to the result and the counts.
   const expected = [];
-  for (const read of [...loads, ...gets]) expected.push(await ask(read, {}));
+  for (const read of [...loads, ...gets]) expected.push((await ask(read, {})).slice(0, 2));
   await session.query(
     "CREATE OR REPLACE FUNCTION actor_admit_1(caller jsonb) RETURNS void LANGUAGE plpgsql AS 'BEGIN RAISE ''ordinary''; END'",
   );

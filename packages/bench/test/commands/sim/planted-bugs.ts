@@ -270,7 +270,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     bug: 'the replicas accept an idempotency key twice',
-    removals: [rule('services/src/actors/replicated/key-rules.ts#addsExistingKey', () => () => false)],
+    removals: [rule('services/src/actors/replicated/key-rules.ts#mayRepeatKey', () => () => false)],
     way: 'postgres',
     features: ['keyedCalls'],
     red: /keyedCall-\d+ has (got two different answers|taken effect \d+ times)/,

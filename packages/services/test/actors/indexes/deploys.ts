@@ -171,8 +171,8 @@ export const cases: Record<string, (deploy: Deploy) => Promise<void>> = {
 
   async 'an actor whose record fits into no command stalls no scan, and can be found and called'(deploy) {
     let { tickets } = await deploy('plain');
-    // Escaping doubles each zero, so the record has 1.5 MB. With many short tags, a busy machine would interrupt the handler.
-    const tags = Array.from({ length: 13_000 }, (_, at) => `${at}`.padEnd(60, '\0'));
+    // Each tag is cut and gets a hash, so the record has 1.36 MB. With many short tags, a busy machine would interrupt the handler.
+    const tags = Array.from({ length: 7_800 }, (_, at) => `${at}`.padEnd(129, 'x'));
     await store(tickets, { huge: { owner: 'bo', tags }, later: { owner: 'ada' } });
     ({ tickets } = await deploy('indexed'));
     expect(idsOf(await ofOwner(tickets, 'ada'))).toEqual(['later']);
