@@ -1,7 +1,7 @@
 # Three members on one host, for development and tests. In this folder:
 #
-#   cp /path/to/quorate-0.9.0.tgz .
-#   npm install --global ./quorate-0.9.0.tgz
+#   cp /path/to/quorate-0.10.0.tgz .
+#   npm install --global ./quorate-0.10.0.tgz
 #   (umask 077; echo "QUORATE_SECRET=$(quorate secret)" > .env)
 #   docker compose up --build --wait
 #   docker compose exec a quorate status

@@ -1,6 +1,6 @@
 # Three members as a StatefulSet. Build the image from ../compose/Dockerfile, push it, and put its name below. Then:
 #
-#   npm install --global /path/to/quorate-0.9.0.tgz
+#   npm install --global /path/to/quorate-0.10.0.tgz
 #   kubectl create secret generic quorate --from-literal=secret="$(quorate secret)"
 #   kubectl apply -f quorate.yaml
 #   kubectl exec q-0 -- quorate status
@@ -81,7 +81,7 @@ spec:
                   app.kubernetes.io/name: quorate
       containers:
         - name: quorate
-          image: &image registry.example/quorate:0.9.0
+          image: &image registry.example/quorate:0.10.0
           env: &env
             - name: QUORATE_HERE
               valueFrom:

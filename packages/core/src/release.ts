@@ -1,2 +1,2 @@
 /** The version of Quorate, as members tell it to each other. A test compares it with the manifests. */
-export const release = '0.9.0';
+export const release = '0.10.0';
