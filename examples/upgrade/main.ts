@@ -1,14 +1,15 @@
 /** Three releases of an app on one directory, with crashes: `node examples/dist/upgrade/main.js ./data`. */
 import { spawnSync } from 'node:child_process';
+import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const directory = process.argv[2] ?? './data';
-const app = fileURLToPath(new URL('./app.js', import.meta.url));
+const app = fileURLToPath(new URL(`./app${extname(import.meta.filename)}`, import.meta.url));
 
 function run(version: number, ...crash: string[]): void {
   const { stdout, stderr, signal, status } = spawnSync(
     process.execPath,
-    [app, `${version}`, directory, ...crash],
+    [...process.execArgv, app, `${version}`, directory, ...crash],
     { encoding: 'utf8' },
   );
   process.stdout.write(stdout);
