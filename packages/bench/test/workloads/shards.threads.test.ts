@@ -16,7 +16,9 @@ test('run: transfers over two shards are shown beside those within one', async (
   ).ended;
   expect(exit).toEqual(cleanExit);
   expect(result?.runs).toMatchObject([1, 2].map((span) => ({ span, verified: true, audit })));
-  expect(stdout).toMatch(/% of the rate with 8 shards, span 1\n +conflicts: [\d,]+ re-runs/);
+  expect(stdout).toMatch(
+    /% of the rate with 8 shards, span 1\n( +\d+ false elections?\n)? +conflicts: [\d,]+ re-runs/,
+  );
 });
 
 test('run: a fifth node takes about a fifth of the copies and their keys', async () => {
