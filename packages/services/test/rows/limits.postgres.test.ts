@@ -45,18 +45,21 @@ describe.concurrent('actors in rows', () => {
   }, async () => {
     await using site = new Site();
     const own = await site.server();
+    // Another instance creates the actors, and each is called once, because a known actor would need no load.
+    const creator = await site.app(onRows(own));
+    await times(128, (n) => creator.actors.at(`${n}`, patient).charge());
+    await creator.cluster.stop();
     const { actors, warnings } = await site.app(onRows(own, { connectionsMax: 5 }));
     const connections = "count(*) FROM pg_stat_activity WHERE usename = 'shop'";
-    const chargeAll = () => times(64, (n) => actors.at(`${n}`, patient).charge());
+    const chargeFrom = (first: number) => times(64, (n) => actors.at(`${first + n}`, patient).charge());
     // A policy stands for a slow disk.
-    await chargeAll();
     await own.sql(`ALTER TABLE quorate.actor_states ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
       CREATE POLICY slow ON quorate.actor_states USING (pg_sleep(0.002)::text = '')`);
-    await chargeAll();
+    await chargeFrom(0);
     await until(own, `5 = ${connections}`);
     await until(own, `2 = ${connections}`);
     await own.sql('ALTER ROLE shop CONNECTION LIMIT 2');
-    expect(await chargeAll()).toEqual(Array(64).fill(3));
+    expect(await chargeFrom(64)).toEqual(Array(64).fill(2));
     await eventually(() => expect(own.log.join()).toContain('too many connections'));
     expect(warnings.filter((line) => line.includes('connection'))).toEqual([]);
   });
