@@ -40,7 +40,8 @@ test.concurrent('the same holds while instances come and go, and the last one gu
 test.concurrent.each([
   [
     'a repeated commit',
-    'counted twice',
+    // If only calls with a key are repeated, the sole effect is that the deleted commit announces no change.
+    'counted twice|has missed a change',
     replacing(
       'actor_commit_1',
       'RETURN CASE [^;]* previous.result[^;]*',

@@ -277,7 +277,7 @@ class Audit {
         const last = await child.ask<Page>('query', '0', patient);
         if (!isDeepStrictEqual(pages.at(-1), last)) throw new Error('a live query has missed a change');
         this.violations.push(...wrongPages(pages));
-      });
+      }).catch((error: Error) => this.violations.push(error.message));
   }
 
   /** A timer without a wake would run only if its actor happened to be called or read, as the load here does. */
