@@ -266,5 +266,7 @@ test('with etcd in place of PostgreSQL, a server exits after a restore', async (
   await say(server, 'lobby', 'lost');
   await etcd.restore(backup);
   expect(await server.exitCode()).toBe(1);
-  expect(await stateOf(await Server.start(app, start, store), 'lobby')).toEqual({ count: 1, last: 'kept' });
+  // The room's timer is due, and has to wait for the date until the restored entry of the first instance has expired.
+  const second = await Server.start(app, start, store);
+  await expect.poll(() => stateOf(second, 'lobby'), patiently).toEqual({ count: 1, last: 'kept' });
 });
