@@ -40,8 +40,7 @@ test.concurrent('the same holds while instances come and go, and the last one gu
 test.concurrent.each([
   [
     'a repeated commit',
-    // If only calls with a key are repeated, the sole effect is that the deleted commit announces no change.
-    'counted twice|has missed a change',
+    'counted twice',
     replacing(
       'actor_commit_1',
       'RETURN CASE [^;]* previous.result[^;]*',
@@ -54,7 +53,8 @@ test.concurrent.each([
     replacing('actor_store_1', 'AND l.version = .*? FOR UPDATE SKIP LOCKED', 'FOR UPDATE'),
   ],
 ])('the audit finds %s', { tags: ['long'], timeout: 300_000 }, async (_, finding, plant) => {
-  const { violations } = await audit({ seed, seconds: 0, faults: Array(6).fill('lose answers'), plant });
+  // Not every lost answer belongs to a commit in which the fault shows, so the audit loses many.
+  const { violations } = await audit({ seed, seconds: 0, faults: Array(10).fill('lose answers'), plant });
   expect(violations).toContainEqual(expect.stringMatching(finding));
 });
 
