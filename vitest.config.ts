@@ -15,7 +15,7 @@
  *
  * `npm test` shows within a few minutes that an installation works. A file that takes longer than a second or two says
  * `@module-tag slow` in its first line, and `npm run test:all` runs it too. CI runs all of them, except the files and
- * cases with the tag `nightly`, which have a part of their own.
+ * cases with the tag `nightly`, which have a part of their own, and two thirds of the files with the tag `rotating`.
  *
  * Files named `*.browser.test.ts` need Chromium, nginx and PostgreSQL installed. Only `npm run test:browser` runs them.
  * Files named `*.etcd.test.ts` need etcd installed. Only `npm run test:etcd` runs them.
@@ -31,6 +31,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
 import { summaryReporter } from './.ci/summary-reporter.ts';
+import { turn } from './packages/core/test/ci-sample.ts';
 
 const sources = ['quorate-source', 'node', 'import', 'default'];
 
@@ -134,7 +135,14 @@ const execArgv =
 /** Each thread compiles for itself, and those of a test end too soon to repay the compiler that Node 24 has added. */
 const execArgvForThreads = isInCi ? ['--no-maglev'] : [];
 
-const neverRun = ['**/node_modules/**', '**/dist/**', ...elsewhere];
+/** The files with the tag `rotating` that the other two of three turns run. */
+const ofOtherTurns = isInCi
+  ? filesWhere((text) => text.includes('@module-tag rotating'))
+      .sort()
+      .filter((_, at) => at % 3 !== turn % 3)
+  : [];
+
+const neverRun = ['**/node_modules/**', '**/dist/**', ...elsewhere, ...ofOtherTurns];
 const skipped = [
   ...neverRun,
   ...filteredOut(),
@@ -204,6 +212,7 @@ function onBuild(
 const tags = [
   { name: 'slow', description: 'Takes longer than two seconds; `npm test` leaves it out.' },
   { name: 'nightly', description: 'Is slow and guards no data; `--mode=ci` leaves it out.', skip: isInCi },
+  { name: 'rotating', description: 'A file that guards no data; `--mode=ci` runs it in every third turn.' },
   { name: 'long', description: 'On PostgreSQL, protects no data beyond the other tests; runs at night.' },
 ];
 

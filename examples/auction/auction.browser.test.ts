@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The auction's page in Chromium, served by one process and by three members. */
 import { randomBytes } from 'node:crypto';
 import type { Locator, Page } from 'playwright-core';

@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The chat's page in Chromium, through a kill of its server. */
 import { expect, test } from 'vitest';
 import { serveExample, useBrowser } from '../browse-example.ts';

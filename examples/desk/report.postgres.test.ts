@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The desk on rows, where SQL reads its tickets. */
 import { cpSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

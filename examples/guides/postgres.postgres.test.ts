@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The program of docs/deploy/postgres.md, as two instances on one database. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** The code of the guide on browsers. Needs curl and Python. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';

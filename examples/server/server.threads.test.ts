@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** The server, as its clients, its monitor and its process manager use it. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Runs the programs of docs/guides/transactions.md, in virtual time except for the one that serves HTTP. */
 import { Cluster } from 'quorate';
 import { connect } from 'quorate/browser';

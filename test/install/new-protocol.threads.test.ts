@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** A project of `quorate-bench new-protocol` outside the checkout, with links in place of an install from the registry. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

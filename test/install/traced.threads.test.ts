@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /**
  * Nuxt and other hosts deploy only the files that `@vercel/nft` finds from the entry points that an app imports. Those
  * files have to be enough for everything that the entry points offer.

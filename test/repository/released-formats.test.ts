@@ -1,4 +1,5 @@
-/** @module-tag slow */
+// @module-tag slow
+// @module-tag rotating
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -259,6 +259,42 @@ describe('files', () => {
     );
   });
 
+  test('only files that guard no data rotate among the turns of CI', () => {
+    const tagged = tests.filter(({ text }) => /@module-tag\srotating\b/.test(text)).map(({ path }) => path);
+    expect(tagged.filter((path) => !path.startsWith('packages/bench/')).sort()).toEqual([
+      'packages/cli/test/console/clicks.browser.test.ts',
+      'packages/cli/test/console/console.browser.test.ts',
+      'packages/cli/test/console/console.threads.test.ts',
+      'packages/cli/test/console/outages.browser.test.ts',
+      'packages/cli/test/stalled-output.threads.test.ts',
+      'packages/cluster/test/app-flags.threads.test.ts',
+      'packages/cluster/test/large-state.threads.test.ts',
+      'packages/cluster/test/memory.threads.test.ts',
+      'packages/cluster/test/monitoring.threads.test.ts',
+      'packages/core/test/computing.threads.test.ts',
+      'packages/core/test/process-end.threads.test.ts',
+      'packages/core/test/start-pool.threads.test.ts',
+      'packages/services/test/actors/skipped-time.isolated.test.ts',
+      'packages/services/test/actors/slow-handlers.test.ts',
+      'packages/services/test/actors/tracing.test.ts',
+      'packages/services/test/jobs/tracing.threads.test.ts',
+      'packages/services/test/replay-time.test.ts',
+      'packages/services/test/rows/buffers.postgres.test.ts',
+      'packages/services/test/rows/index-work.postgres.test.ts',
+      'packages/services/test/rows/tables/work.postgres.test.ts',
+      'packages/services/test/transactions/hot-key.test.ts',
+      'packages/services/test/workflows/priorities.test.ts',
+      'packages/services/test/workflows/scope-cost.isolated.test.ts',
+      'packages/simulation/test/change-stall.test.ts',
+      'packages/simulation/test/machines/catch-up-and-hand-over.test.ts',
+      'packages/simulation/test/machines/slow-line.test.ts',
+      'packages/simulation/test/machines/slow-members.test.ts',
+      'packages/simulation/test/quepaxa/conformance.test.ts',
+      'packages/simulation/test/thread-pool/model.test.ts',
+      'packages/sql/test/removal.threads.test.ts',
+    ]);
+  });
+
   test('a test that replaces a module has the suffix that gives it the sources, or CI would ignore the replacement', () => {
     const replacing = /\bprepare\b.*take-out\.ts|\bvi\.(mock|doMock)\(/;
     const wrong = tests.filter(

@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The code and the SQL of docs/guides/tables.md. */
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

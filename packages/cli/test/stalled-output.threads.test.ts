@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** A full or stalled standard output neither ends a member nor keeps a command from ending. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

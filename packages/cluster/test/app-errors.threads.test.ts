@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { Cluster } from '@quorate/cluster';
 import type { StateMachineDefinition } from '@quorate/consensus';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { oneInCi } from '../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../core/test/ci-sample.ts';
 import { algorithms, eventually, machineUrl, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const timeoutMs = 20_000;
@@ -25,13 +25,15 @@ async function start(options: Parameters<typeof Cluster.start>[0]): Promise<Clus
 }
 
 describe('a state machine is refused at the start, by what is wrong', () => {
-  test.each([
-    ['apply is async', /apply\(\) of the state machine is an async function/],
-    ['query is async', /query\(\) of the state machine is an async function/],
-    ['create throws', /create\(\) of the state machine threw: no configuration \(.*flawed\.mjs.*:8:39\)/],
-    ['import never ends', /was not loaded in time: a top-level await/],
-    ['create never ends', /since the import or create\(\) of the state machine does not end: a, b, c did/],
-  ])('%s', async (flaw, message) => {
+  test.each(
+    thirdInCi<[string, RegExp]>([
+      ['apply is async', /apply\(\) of the state machine is an async function/],
+      ['query is async', /query\(\) of the state machine is an async function/],
+      ['create throws', /create\(\) of the state machine threw: no configuration \(.*flawed\.mjs.*:8:39\)/],
+      ['import never ends', /was not loaded in time: a top-level await/],
+      ['create never ends', /since the import or create\(\) of the state machine does not end: a, b, c did/],
+    ]),
+  )('%s', async (flaw, message) => {
     // Modules that never load take almost the whole limit; the others only have to fail before it.
     const options = {
       nodes: flaw === 'create never ends' ? 3 : 1,

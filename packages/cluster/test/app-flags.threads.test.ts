@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Nodes run under all flags of the app's process, or the error names the flag that prevents it. */
 import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Snapshots of a state with a hundred thousand entries disturb neither writers nor the leader. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** With default options and a small state, the memory of a node does not grow with the commands that it has applied. */
 import { Cluster } from '@quorate/cluster';
 import { expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Metrics and health of a cluster whose nodes hang, fail or are cut off; and what is left of it after its disposal. */
 import { on, once } from 'node:events';
 import type { ClusterLogger } from '@quorate/cluster';

@@ -1,4 +1,4 @@
-/** CI runs every case, and the commit chooses which repetition of it. `npm run test:all` runs them all. */
+/** CI runs every case that guards data, and the commit chooses which repetition of it. `npm run test:all` runs them all. */
 
 /** `.ci/run` sets the variable, and so does `--mode=ci`. */
 export const isInCi = process.env['QUORATE_TEST_MODE'] === 'ci';
@@ -6,7 +6,7 @@ export const isInCi = process.env['QUORATE_TEST_MODE'] === 'ci';
 const turns = 12;
 
 /** `.ci/run` derives it from the commit. */
-const turn = Number(process.env['QUORATE_CI_TURN'] ?? 0);
+export const turn = Number(process.env['QUORATE_CI_TURN'] ?? 0);
 
 // Any other value could select no row, and the run would pass without its tests.
 if (!Number.isInteger(turn) || turn < 0 || turn >= turns)
@@ -24,4 +24,16 @@ if (!Number.isInteger(turn) || turn < 0 || turn >= turns)
 export function oneInCi<Row>(rows: readonly Row[], first = 0): readonly Row[] {
   if (rows.length > turns) throw new RangeError(`${turns} turns cannot cover ${rows.length} rows`);
   return isInCi ? rows.filter((_, at) => at === (first + turn) % rows.length) : rows;
+}
+
+/**
+ * Whether this run has the case with that number. CI runs it in every third turn, so this is for cases that guard no data
+ * themselves, such as the bugs that are planted to test a checker. The tag `rotating` does the same for a whole file.
+ */
+export function isTurnOf(number: number): boolean {
+  return !isInCi || number % 3 === turn % 3;
+}
+
+export function thirdInCi<Row>(rows: readonly Row[]): readonly Row[] {
+  return rows.filter((_, at) => isTurnOf(at));
 }

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Buffers, handlers that block, and the end of a program, on real threads. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** A process with nodes that were not stopped ends in time, whatever they are doing. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

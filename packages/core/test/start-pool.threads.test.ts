@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** A pool that owns its threads, on real ones. `packages/simulation/test/thread-pool` has its model. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

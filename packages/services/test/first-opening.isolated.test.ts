@@ -8,6 +8,7 @@ import { Database } from '@quorate/sql';
 import { databaseService } from '@quorate/sql/internal';
 import { describe, expect, test, vi } from 'vitest';
 import { ReplicatedState } from '../../consensus/src/state/replicated-state.ts';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { directory, nodes, secret, ways } from '../../simulation/test/ways.ts';
 import { DurableActors, Files, Jobs, Kv, Locks, Names } from '../src/index.ts';
 import { builtInServices } from '../src/internal.ts';
@@ -144,7 +145,7 @@ class Site {
 const afterLoading: [number, number] = [loadMs - 3_000, loadMs + 8_000];
 const soon: [number, number] = [0, 6_000];
 
-test.for(Object.entries({ ...onMembers, ...onStores }))('%s: it waits for the recovery', ([, way]) =>
+test.for(oneInCi(Object.entries({ ...onMembers, ...onStores })))('%s: it waits for the recovery', ([, way]) =>
   new Site(way).afterCrash(async (site) => {
     site.slowDown();
     await site.start();

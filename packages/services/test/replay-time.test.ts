@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** After a crash, a start repeats only a bounded time of slow commands, however few bytes they have. */
 import type { Cluster } from '@quorate/cluster';
 import { defineStateMachine } from '@quorate/consensus';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /**
  * How long writes wait during a change of epoch or of leader: for a few rounds of messages and disk writes, and never
  * for a timer.

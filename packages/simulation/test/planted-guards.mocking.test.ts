@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Takes out each guard that a scenario is about: the scenario must fail. */
 import { afterEach, expect, test } from 'vitest';
-import { oneInCi } from '../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../core/test/ci-sample.ts';
 import { plantedGuards } from './guards/planted-guards.ts';
 import { plantOf, prepare, putAllBack, takeOut } from './guards/take-out.ts';
 
@@ -15,7 +15,7 @@ const cases = plantedGuards.flatMap((guard, at) =>
   oneInCi(guard.protocols, at).map((protocol) => [guard.scenario, protocol, guard.guard, guard] as const),
 );
 
-test.each(cases)('%s under %s goes red: %s', async (scenario, protocol, _, { removals, red }) => {
+test.each(thirdInCi(cases))('%s under %s goes red: %s', async (scenario, protocol, _, { removals, red }) => {
   await takeOut(removals);
   const transcript = readScenario(scenario);
   const played = await playTranscript(transcript, protocol, plantOf(removals));

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** A removed database frees what it has used. `QUORATE_SQL_REMOVALS=1000` removes more of them. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

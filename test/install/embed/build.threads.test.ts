@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** `quorate build` is safe to repeat, and names the cure for what it cannot compile. */
 import {
   existsSync,

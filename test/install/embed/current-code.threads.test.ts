@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Which code `embed` runs without `reload`: the sources under a test runner, and otherwise the build, wherever it lies. */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** With `reload`, the next `open` after an edit has the new code. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

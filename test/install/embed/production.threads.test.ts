@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** `embed` in an esbuild bundle, whose output runs in another folder without the sources and without esbuild. */
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, rmSync, utimesSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Tests of a whole app in `simulateCluster`. They replace globals and build a folder, so they run in an app of their own. */
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** An output with its own `node_modules` runs without its project, or the build says what it lacks. */
 import { existsSync, mkdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

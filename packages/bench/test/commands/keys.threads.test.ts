@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** `quorate-bench keys` on real threads. */
 import { expect, test } from 'vitest';
 import { cleanExit, startBench } from '../start-bench.ts';

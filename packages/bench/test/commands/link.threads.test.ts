@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** `quorate-bench link` on real processes. Only lower bounds are checked, because they hold on a busy machine too. */
 import { expect, test } from 'vitest';
 import type { LinkResult } from '../../src/commands/link/measure-link.ts';

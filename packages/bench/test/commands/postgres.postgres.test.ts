@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** `quorate-bench postgres` starts its own server, and measures the log, the rows and plain transactions. */
 import { expect, test } from 'vitest';
 import { measurePostgres, postgresOperations } from '../../dist/commands/postgres/measure-postgres.js';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

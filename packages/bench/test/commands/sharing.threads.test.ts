@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** `quorate-bench shared` on real processes. */
 import { expect, test } from 'vitest';
 import type { GuestLoad, Takeovers } from '../../src/commands/sharing/measure-sharing.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** The other tests of these commands run only at night. `sql` and `actors` have no short run: see `cleanup.threads.test.ts`. */
 import { expect, test } from 'vitest';
 import { startBench, temporaryDirectory } from '../start-bench.ts';

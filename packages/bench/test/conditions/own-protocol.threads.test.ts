@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Every command that has `--algorithm` takes the path of a protocol's module, and reports the protocol's name. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Each verdict is green for the real service, and red when a bug is put between it and the workload. */
 import { Cluster } from '@quorate/cluster';
 import { CodedError } from '@quorate/core';

@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The console's page in Chromium. */
 import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';

@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The console of members on a network, while they and the console itself fall silent. */
 import { newSecret } from '@quorate/core/internal';
 import { expect, test } from 'vitest';

@@ -8,6 +8,7 @@ import { readStoredCluster } from '@quorate/cluster/maintenance/inspection/store
 import { DurableActors } from '@quorate/services';
 import { inspectStoredActors } from '@quorate/services/internal';
 import { expect, test } from 'vitest';
+import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { Children } from '../processes/child.ts';
 
 const patient = { timeoutMs: 60_000 };
@@ -24,14 +25,22 @@ async function open(cluster: Cluster) {
   );
 }
 
-test('a handler can read 10,000 keys one by one, and one that never stops reading is interrupted', async () => {
-  await using cluster = await Cluster.start({ nodes: 1, stateMachines: { ledger }, storage: 'memory', log });
-  const ledgers = await open(cluster);
-  await ledgers.at('a', patient).fill(9_000, 'row');
-  expect(await ledgers.at('a', patient).count(10_000)).toBe(9_000);
-  await expect(ledgers.at('a', patient).count(Number.POSITIVE_INFINITY)).rejects.toThrow('interrupted');
-  expect(await ledgers.at('a', patient).readCarelessly(7)).toBe('row 7');
-});
+test.runIf(isTurnOf(1))(
+  'a handler can read 10,000 keys one by one, and one that never stops reading is interrupted',
+  async () => {
+    await using cluster = await Cluster.start({
+      nodes: 1,
+      stateMachines: { ledger },
+      storage: 'memory',
+      log,
+    });
+    const ledgers = await open(cluster);
+    await ledgers.at('a', patient).fill(9_000, 'row');
+    expect(await ledgers.at('a', patient).count(10_000)).toBe(9_000);
+    await expect(ledgers.at('a', patient).count(Number.POSITIVE_INFINITY)).rejects.toThrow('interrupted');
+    expect(await ledgers.at('a', patient).readCarelessly(7)).toBe('row 7');
+  },
+);
 
 test('the reads of a handler do not each wait for the other work of its node', async () => {
   const stall = new URL('./stall.mjs', import.meta.url);

@@ -4,6 +4,7 @@ import { crc32 } from 'node:zlib';
 import { defineStateMachine, type StateMachineDefinition } from '@quorate/consensus';
 import { World } from '@quorate/simulation/internal';
 import { describe, expect, test } from 'vitest';
+import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { DurableActors, defineDurableActor } from '../../src/index.ts';
 import { storage, type Way, ways } from './ways.ts';
 
@@ -196,30 +197,33 @@ test('rare commands stop causing a save each, but a long pause and a clean stop 
     expect(await edited.propose(null, patient)).toBe(26 + 10);
   }));
 
-test('over twenty minutes, three nodes call snapshot() at most 2.5 times for each rare command', async () => {
-  const [commands, ballast] = [600, '.'.repeat(330_000)];
-  let calls = 0;
-  const counting = defineStateMachine({ version: 1 }, () => {
-    const machine = counter(addOne, { ballast, hasDigest: false }).create();
-    return {
-      apply: (command, context) => machine.apply(command, context),
-      query: () => null,
-      snapshot() {
-        calls += 1;
-        return machine.snapshot();
-      },
-      restore: (saved) => machine.restore(saved),
+test.runIf(isTurnOf(0))(
+  'over twenty minutes, three nodes call snapshot() at most 2.5 times for each rare command',
+  async () => {
+    const [commands, ballast] = [600, '.'.repeat(330_000)];
+    let calls = 0;
+    const counting = defineStateMachine({ version: 1 }, () => {
+      const machine = counter(addOne, { ballast, hasDigest: false }).create();
+      return {
+        apply: (command, context) => machine.apply(command, context),
+        query: () => null,
+        snapshot() {
+          calls += 1;
+          return machine.snapshot();
+        },
+        restore: (saved) => machine.restore(saved),
+      };
+    });
+    const app = new App([['a', { storage, nodes: 3, stateMachine: url }]]);
+    const script = async () => {
+      const cluster = await app.restart(counting);
+      for (let count = 0; count < commands; count++)
+        await cluster.propose(null, patient).then(() => app.world.sleep(2_000));
     };
-  });
-  const app = new App([['a', { storage, nodes: 3, stateMachine: url }]]);
-  const script = async () => {
-    const cluster = await app.restart(counting);
-    for (let count = 0; count < commands; count++)
-      await cluster.propose(null, patient).then(() => app.world.sleep(2_000));
-  };
-  await app.world.complete('the commands', script(), 3_000 * commands).finally(() => app.world.end());
-  expect(calls / commands).toBeLessThanOrEqual(2.5);
-});
+    await app.world.complete('the commands', script(), 3_000 * commands).finally(() => app.world.end());
+    expect(calls / commands).toBeLessThanOrEqual(2.5);
+  },
+);
 
 test('1,000 groups are saved within the budget of their node, and then write nothing', () =>
   new App([['a', { storage, nodes: 1, groups: 1_000, stateMachine: url }]]).play(async (app) => {

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** `cluster.skip` with timers, tasks, schedules and leases. */
 import { type ClusterSimulationOptions, simulateCluster, type WorkloadCluster } from '@quorate/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';

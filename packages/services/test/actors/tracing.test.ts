@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Traces through calls, messages, jobs and replies, with the real SDK on a simulated cluster. */
 import * as otel from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';

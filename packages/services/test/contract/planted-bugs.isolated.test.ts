@@ -2,6 +2,7 @@
 /** Each test of the contract goes red under its planted bug, and for the expected reason. */
 import { algorithms } from '@quorate/consensus/algorithm';
 import { expect, test } from 'vitest';
+import { thirdInCi } from '../../../core/test/ci-sample.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { contract } from './contract.ts';
 import { runInSimulation } from './in-simulation.ts';
@@ -37,7 +38,7 @@ test('every test of the contract has a planted bug', () => {
 });
 
 // The bugs lie above the protocols, so these take turns.
-for (const [at, planted] of plantedBugs.entries()) {
+for (const [at, planted] of thirdInCi([...plantedBugs.entries()])) {
   const algorithm = algorithms[at % algorithms.length] as string;
   test(`${algorithm}: red when ${planted.bug}`, () =>
     expect(runUntilRed(planted, algorithm)).rejects.toThrow(planted.red));

@@ -2,7 +2,7 @@
 /** The contract of the files in simulation, and under its planted bugs. `SEEDS=1-20` in the environment runs these seeds. */
 import { algorithms } from '@quorate/consensus/algorithm';
 import { describe, expect, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import * as tests from './contract.ts';
@@ -87,7 +87,7 @@ test('every test has a planted bug', () => {
   expect(plantedBugs.map(([, tested]) => tested)).toEqual(contract);
 });
 
-test.each(plantedBugs)('red when %s', async (_, { run }, removal, red) => {
+test.each(thirdInCi(plantedBugs))('red when %s', async (_, { run }, removal, red) => {
   await takeOut([removal]);
   await expect(runInSimulation({}, run).finally(putAllBack)).rejects.toThrow(red);
 });

@@ -5,7 +5,7 @@
  */
 import { algorithms } from '@quorate/consensus/algorithm';
 import { describe, expect, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal, rule } from '../../../simulation/test/guards/removal.ts';
 import { prepare, putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import type { TaskContext } from '../../src/index.ts';
@@ -122,7 +122,7 @@ test('every promise has a planted bug', () => {
 });
 
 // The bugs lie above the protocols, so these take turns.
-for (const [at, { test: tested, bug, plant, red }] of plantedBugs.entries()) {
+for (const [at, { test: tested, bug, plant, red }] of thirdInCi([...plantedBugs.entries()])) {
   const algorithm = algorithms[at % algorithms.length] as string;
   test(`${algorithm}: red when ${bug}`, async () => {
     let simulated: SimulatedJobs;

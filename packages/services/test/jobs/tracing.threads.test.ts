@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** The traces of plain jobs, with the real OpenTelemetry SDK. */
 import * as otel from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';

@@ -5,7 +5,7 @@
  */
 import { algorithms } from '@quorate/consensus/algorithm';
 import { describe, expect, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { validatesOnly } from '../contract/planting.ts';
@@ -164,7 +164,7 @@ test('every promise has a planted bug', () => {
   expect(new Set(planted.map(([one]) => one))).toEqual(new Set(tests));
 });
 
-for (const [at, [one, bug, plant, red]] of planted.entries()) {
+for (const [at, [one, bug, plant, red]] of thirdInCi([...planted.entries()])) {
   const setting = { algorithm: algorithms[at % 2] as string, shards: 1 + ((at >> 1) % 2) };
   test(`${setting.algorithm}, shards: ${setting.shards}: red when ${bug}`, async () => {
     const runSeeds = async (): Promise<void> => {

@@ -5,6 +5,7 @@
  */
 import { algorithms } from '@quorate/consensus/algorithm';
 import { expect, test } from 'vitest';
+import { thirdInCi } from '../../../core/test/ci-sample.ts';
 import { method, type Removal } from '../../../simulation/test/guards/removal.ts';
 import { putAllBack, takeOut } from '../../../simulation/test/guards/take-out.ts';
 import { commandKind } from '../../src/format/message.ts';
@@ -101,7 +102,7 @@ test('every promise has a planted bug', () => {
   expect(new Set(plantedBugs.map(([tested]) => tested))).toEqual(new Set(Object.values(promises)));
 });
 
-for (const [at, [tested, bug, removal, red]] of plantedBugs.entries()) {
+for (const [at, [tested, bug, removal, red]] of thirdInCi([...plantedBugs.entries()])) {
   const algorithm = algorithms[at % algorithms.length] as string;
   test(`${algorithm}: red when ${bug}`, async () => {
     await takeOut([removal]);

@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The routines read only a few pages, however many rows there are, or have been. */
 import { expect, test } from 'vitest';
 import { skipJobs, startClerks } from './clerks.ts';

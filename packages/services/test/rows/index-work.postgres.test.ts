@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** The work of an index in rows, counted in buffers and in pages that are read again. */
 import { hash } from 'node:crypto';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';

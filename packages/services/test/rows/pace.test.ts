@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * What the rounds and polls ask of the tables for a backlog. The handlers spend virtual time, so the counts are the same on
  * every machine. `backlogs.postgres.test.ts` runs the routines.

@@ -6,6 +6,7 @@ import { Cluster } from '@quorate/cluster';
 import { type Lock, Locks } from '@quorate/services';
 import { Database } from '@quorate/sql';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { isTurnOf } from '../../../core/test/ci-sample.ts';
 
 const rows = 250 * Number(process.env['QUORATE_SQL_MB'] ?? 150);
 /** Without pauses, even the smaller number of endless calls would hold a node of CI for longer than a lock lasts. */
@@ -71,11 +72,11 @@ test('a sort and an update of every row fail alone', async () => {
   expect(outcomes.join()).toMatch(/^((memory|work),){2}done$/);
 });
 
-test('many endless commands at once', async () => {
+test.runIf(isTurnOf(0))('many endless commands at once', async () => {
   expect(await outcomesOf(many, () => db.run(...endless))).toEqual(['work']);
 });
 
-test('many endless queries at once', async () => {
+test.runIf(isTurnOf(1))('many endless queries at once', async () => {
   const stops = Array.from({ length: many }, () => new AbortController());
   const codes = stops.map(({ signal }) =>
     db.query(endless[0], [-1], { ...patient, signal }).catch(({ code }) => code),
@@ -85,7 +86,7 @@ test('many endless queries at once', async () => {
   expect(new Set(await Promise.all(codes))).toEqual(new Set(['ERR_ABORTED']));
 });
 
-test('an endless command in each of many databases', async () => {
+test.runIf(isTurnOf(2))('an endless command in each of many databases', async () => {
   const all = await Promise.all(
     Array.from({ length: Math.max(10, many / 2) }, (_, at) => Database.open(cluster, `db${at}`, patient)),
   );

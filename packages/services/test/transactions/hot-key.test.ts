@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Transactions of one client that want the same keys. Times are virtual. */
 import { simulateCluster } from '@quorate/simulation';
 import { expect, test } from 'vitest';

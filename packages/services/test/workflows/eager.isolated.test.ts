@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Direct turns in a simulated cluster: when a process takes one, and how it gives it up. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { renewsLeaseKey } from '@quorate/consensus/state/machine-extensions';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Runs that have begun go first, and yet no load holds up the starts, the timers or the schedules for ever. */
 import { defineWorkflow } from '@quorate/services';
 import { expect, test } from 'vitest';

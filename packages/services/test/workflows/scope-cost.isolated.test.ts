@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** The cost of a run's scopes grows no faster than their number. A history is made up here, so no cluster hides that. */
 import { defineWorkflow, type Flow } from '@quorate/services';
 import { expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** A catch-up fills the lines of its sender and its receiver. That makes neither of them slow, and moves no leader. */
 import { defineStateMachine } from '@quorate/consensus';
 import { describe, expect, test } from 'vitest';

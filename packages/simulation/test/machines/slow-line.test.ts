@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** One machine has a line of 5 Mbit/s. What it needs crosses that line once, and the leader stays. */
 import { invariant, type NodeId } from '@quorate/core';
 import { describe, expect, test } from 'vitest';

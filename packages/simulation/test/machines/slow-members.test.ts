@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** A leader that has become slow hands over, and one that has not keeps its groups. */
 import type { ClusterOptions } from '@quorate/cluster';
 import { observerOf } from '@quorate/cluster/monitoring/observer';

@@ -1,4 +1,5 @@
-/** @module-tag slow */
+// @module-tag slow
+// @module-tag rotating
 import { conformanceCases } from '@quorate/consensus/conformance';
 import { describe, test } from 'vitest';
 import { oneInCi } from '../../../core/test/ci-sample.ts';

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Random seeds notice each guard that is taken out of a protocol, within few of them. */
 import { expect, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../../core/test/ci-sample.ts';
 import { type PlantedBug, plantedBugs } from '../../src/seeds/planted-bugs.ts';
 import { simulate } from '../../src/seeds/simulate.ts';
 
@@ -37,7 +37,7 @@ async function firstViolation(
   return undefined;
 }
 
-for (const plantedBug of Object.keys(plantedBugs) as PlantedBug[]) {
+for (const plantedBug of thirdInCi(Object.keys(plantedBugs) as PlantedBug[])) {
   const seedsMax = seedsMaxOf[plantedBug] ?? seedsMaxDefault;
   test.each(oneInCi(['raft', 'multi-paxos'] as const))(
     `%s with ${plantedBug} is noticed within ${seedsMax} seeds`,

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /**
  * Random uses of a pool that owns its threads, and mutations of its source that the model has to notice.
  * `QUORATE_POOL_SEEDS=1-5000` runs other seeds, and `QUORATE_POOL_SEEDS=7` only one.

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { Piscina } from 'piscina';
 import { afterAll, expect, test } from 'vitest';
-import { isInCi } from '../../../../core/test/ci-sample.ts';
+import { isInCi, thirdInCi } from '../../../../core/test/ci-sample.ts';
 import { isDiskFault, type Plan, planOf } from '../../../src/commands/sim/lifecycle/plan.ts';
 import type { LifecycleResult } from '../../../src/commands/sim/lifecycle/simulate-lifecycle.ts';
 import { type PlantedBug, plantedBugs } from './planted-bugs.ts';
@@ -100,7 +100,7 @@ const losesNoData = /^the health ignores|its new address|does not pause|cannot a
 /** Several bugs share a seed, which has to run only once without them. */
 const passed = new Set<string>();
 
-for (const planted of plantedBugs)
+for (const planted of thirdInCi(plantedBugs))
   test(`a seed fails only if ${planted.bug}`, {
     ...(isSearching && { timeout: 0 }),
     tags: losesNoData.test(planted.bug) ? ['nightly'] : [],

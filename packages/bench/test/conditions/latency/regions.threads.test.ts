@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** Links between regions give the figures that can be calculated from their round trips. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

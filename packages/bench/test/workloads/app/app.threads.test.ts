@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag rotating
 /** `run --state-machine` on real threads: the checks pass for a sound app, and each of them can fail. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -3,6 +3,7 @@
 import type { NodeId } from '@quorate/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { thirdInCi } from '../../../../core/test/ci-sample.ts';
 import type { Participant, ParticipantInput, Step } from '../../../src/protocols/synod/index.ts';
 import { broken, chosenProposals } from './invariants.ts';
 import { happen, schedule } from './schedule.ts';
@@ -178,7 +179,7 @@ const planted: Readonly<Record<string, Planted>> = {
 };
 
 describe('each guard is needed: without it a schedule breaks an invariant', () => {
-  test.each(Object.keys(planted))('%s', (name) => {
+  test.each(thirdInCi(Object.keys(planted)))('%s', (name) => {
     const rules = { ...textbook, ...planted[name] };
     const found = fc.check(
       // A lone process has no other to hide its mistakes.

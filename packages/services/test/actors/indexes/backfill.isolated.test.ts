@@ -1,3 +1,4 @@
+// @module-tag slow
 /** The course of a backfill, with batches so small that a hundred actors make a long one. */
 import { indexLimits } from '@quorate/cluster/store/format/row-indexes';
 import { World } from '@quorate/simulation/internal';

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Queries across actors in the log. */
 import { expect, test } from 'vitest';
 import { World } from '../../../../simulation/src/world/world.ts';

@@ -1,7 +1,7 @@
 /** A value in a view equals the actor's, or reading it raises. */
 import { schemaScriptFor } from '@quorate/cluster/store/format/schema-script';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { oneInCi } from '../../../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../../../core/test/ci-sample.ts';
 import { type RealPostgres, Site } from '../site.ts';
 import { events, runModel } from './model.ts';
 
@@ -27,7 +27,7 @@ describe.concurrent('the model of a view', { timeout: 300_000 }, () => {
     runModel(server, `seed${seed}`, seed),
   );
 
-  test.for(plantedFaults.map((fault, at) => [...fault, at] as const))(
+  test.for(thirdInCi(plantedFaults.map((fault, at) => [...fault, at] as const)))(
     'fails when %s',
     async ([, from, to, error, at]) => {
       const [schema, script] = [

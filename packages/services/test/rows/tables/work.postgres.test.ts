@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** What a table costs the database, counted in statements, buffers and bytes of the WAL. */
 import { expect, test } from 'vitest';
 import { Site, times } from '../site.ts';

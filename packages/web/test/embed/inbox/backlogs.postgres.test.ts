@@ -1,6 +1,7 @@
 /** A backlog costs the same for each entry however long it is, and delays only its own receivers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { isTurnOf } from '../../../../core/test/ci-sample.ts';
 import { commit, eventually, openShop, patient, type Shop, useShops } from './shop.ts';
 
 useShops();
@@ -116,7 +117,10 @@ async function drain(length: number, receivers: number) {
   return samples;
 }
 
-test('an instance holds only a part of a backlog', async () => void (await drain(8_000, 500)));
+test.runIf(isTurnOf(0))(
+  'an instance holds only a part of a backlog',
+  async () => void (await drain(8_000, 500)),
+);
 
 test('a million entries drain in bounded memory, and at a cost that does not rise', {
   tags: ['long'],

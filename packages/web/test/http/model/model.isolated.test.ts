@@ -8,7 +8,7 @@ import { simulateCluster } from '@quorate/simulation';
 import { connect } from '@quorate/web/browser';
 import { expose } from '@quorate/web/http';
 import { expect, onTestFinished, test } from 'vitest';
-import { oneInCi } from '../../../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../../../core/test/ci-sample.ts';
 import { range, seedsOf } from '../../../../services/test/contract/steps.ts';
 import { callerOf } from '../app.ts';
 import { exposeApp, openApp, stateMachines } from './app.ts';
@@ -57,7 +57,7 @@ test('a seed plays the same each time', async () => {
   expect(await play(1, layer)).toEqual(await play(1, layer));
 });
 
-test.each(Object.entries(plantedBugs))('the model fails when %s', async (_, bug) => {
+test.each(thirdInCi(Object.entries(plantedBugs)))('the model fails when %s', async (_, bug) => {
   const spoiled = await layerWith(bug);
   for (const at of range(100)) {
     const { violations } = await play(at + 1, spoiled);

@@ -5,7 +5,7 @@
  * snapshots. A seed also chooses the way to run. `SEEDS=1-100` in the environment runs these seeds.
  */
 import { expect, test } from 'vitest';
-import { oneInCi } from '../../../../../core/test/ci-sample.ts';
+import { oneInCi, thirdInCi } from '../../../../../core/test/ci-sample.ts';
 import { range, seedsOf } from '../../../contract/steps.ts';
 import { plantedFaults } from './planted-faults.ts';
 import { play } from './play.ts';
@@ -22,11 +22,14 @@ test('a live query that reaches a restarted member before its replica is open is
 test('a live query that is sent to a restarted member before its link is up is not left waiting', () =>
   play(120_030));
 
-test.each(Object.entries(plantedFaults))('the model fails when %s', async (_, { plant, finding }) => {
-  using _fault = plant();
-  const playAll = async (): Promise<void> => {
-    for (const at of range(96)) await play(at + 1);
-  };
-  const report = await playAll().catch((error: Error) => error.message.split('\n')[0]);
-  expect(report ?? 'it has found nothing').toMatch(finding);
-});
+test.each(thirdInCi(Object.entries(plantedFaults)))(
+  'the model fails when %s',
+  async (_, { plant, finding }) => {
+    using _fault = plant();
+    const playAll = async (): Promise<void> => {
+      for (const at of range(96)) await play(at + 1);
+    };
+    const report = await playAll().catch((error: Error) => error.message.split('\n')[0]);
+    expect(report ?? 'it has found nothing').toMatch(finding);
+  },
+);
