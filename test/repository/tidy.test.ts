@@ -262,6 +262,7 @@ describe('files', () => {
   test('only files that guard no data rotate among the turns of CI', () => {
     const tagged = tests.filter(({ text }) => /@module-tag\srotating\b/.test(text)).map(({ path }) => path);
     expect(tagged.filter((path) => !path.startsWith('packages/bench/')).sort()).toEqual([
+      'packages/cli/test/actors/actors.etcd.test.ts',
       'packages/cli/test/console/clicks.browser.test.ts',
       'packages/cli/test/console/console.browser.test.ts',
       'packages/cli/test/console/console.threads.test.ts',
@@ -277,6 +278,7 @@ describe('files', () => {
       'packages/services/test/actors/skipped-time.isolated.test.ts',
       'packages/services/test/actors/slow-handlers.test.ts',
       'packages/services/test/actors/tracing.test.ts',
+      'packages/services/test/etcd/history.etcd.test.ts',
       'packages/services/test/jobs/tracing.threads.test.ts',
       'packages/services/test/replay-time.test.ts',
       'packages/services/test/rows/buffers.postgres.test.ts',

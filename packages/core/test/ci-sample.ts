@@ -27,8 +27,9 @@ export function oneInCi<Row>(rows: readonly Row[], first = 0): readonly Row[] {
 }
 
 /**
- * Whether this run has the case with that number. CI runs it in every third turn, so this is for cases that guard no data
- * themselves, such as the bugs that are planted to test a checker. The tag `rotating` does the same for a whole file.
+ * Whether this run has the case with that number. CI runs it in every third turn, so this is for a case that guards no data
+ * itself, such as a bug that is planted to test a checker, or that only repeats another case in one more way to run.
+ * The tag `rotating` does the same for a whole file.
  */
 export function isTurnOf(number: number): boolean {
   return !isInCi || number % 3 === turn % 3;

@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** `quorate actors` on etcd, where the command runs a replica of its own. */
 import { fileURLToPath } from 'node:url';
 import { Cluster } from '@quorate/cluster';

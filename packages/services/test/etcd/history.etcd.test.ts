@@ -1,3 +1,4 @@
+// @module-tag rotating
 /** What Quorate keeps by itself must not fill the quota: the watch history, the logs and the results of jobs. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';

@@ -72,11 +72,11 @@ test('a sort and an update of every row fail alone', async () => {
   expect(outcomes.join()).toMatch(/^((memory|work),){2}done$/);
 });
 
-test.runIf(isTurnOf(0))('many endless commands at once', async () => {
+test.runIf(isTurnOf(1))('many endless commands at once', async () => {
   expect(await outcomesOf(many, () => db.run(...endless))).toEqual(['work']);
 });
 
-test.runIf(isTurnOf(1))('many endless queries at once', async () => {
+test.runIf(isTurnOf(2))('many endless queries at once', async () => {
   const stops = Array.from({ length: many }, () => new AbortController());
   const codes = stops.map(({ signal }) =>
     db.query(endless[0], [-1], { ...patient, signal }).catch(({ code }) => code),
@@ -86,7 +86,7 @@ test.runIf(isTurnOf(1))('many endless queries at once', async () => {
   expect(new Set(await Promise.all(codes))).toEqual(new Set(['ERR_ABORTED']));
 });
 
-test.runIf(isTurnOf(2))('an endless command in each of many databases', async () => {
+test.runIf(isTurnOf(0))('an endless command in each of many databases', async () => {
   const all = await Promise.all(
     Array.from({ length: Math.max(10, many / 2) }, (_, at) => Database.open(cluster, `db${at}`, patient)),
   );

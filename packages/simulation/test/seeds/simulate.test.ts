@@ -5,6 +5,7 @@
  * These are a few seeds only; `quorate-bench sim --seeds N` runs more.
  */
 import { describe, expect, test } from 'vitest';
+import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { strikeKinds } from '../../src/cluster/fault-plan.ts';
 import { type SimulationResult, simulate } from '../../src/seeds/simulate.ts';
 
@@ -25,7 +26,7 @@ describe.each(algorithms)('%s', (algorithm) => {
     expect(again).toEqual(once);
   });
 
-  test('another seed gives another trace', async () => {
+  test.runIf(isTurnOf(1))('another seed gives another trace', async () => {
     const [one, other] = await Promise.all(
       [8, 9].map((seed) => simulate({ algorithm, seed, operations: 100 })),
     );
@@ -71,26 +72,29 @@ describe.each(algorithms)('%s', (algorithm) => {
     expect(result.acknowledged).toBeGreaterThanOrEqual(5_000);
   });
 
-  test('a part of a plan can be repeated, and what is not chosen does not strike', async () => {
-    const whole = await simulate({ algorithm, seed: 4, operations: 50 });
-    expect(whole.planned).toBeGreaterThan(2);
-    const part = await simulate({
-      algorithm,
-      seed: 4,
-      operations: 50,
-      leaderChanges: 0,
-      nodes: 3,
-      strikes: [0, 2],
-      calm: ['weather', 'clocks', 'speed', 'limits', 'groups'],
-    });
-    expect(part.violation).toBeUndefined();
-    expect(part.nodes).toBe(3);
-    expect(part.planned).toBe(whole.planned);
-    const struck = Object.values(part.strikes).reduce((sum, count) => sum + count, 0);
-    expect(struck).toBeGreaterThanOrEqual(2);
-    expect(struck).toBeLessThan(Object.values(whole.strikes).reduce((sum, count) => sum + count, 0));
-    expect(part.faults).toMatchObject({ dropped: 0, duplicated: 0, reordered: 0 });
-  });
+  test.runIf(isTurnOf(0))(
+    'a part of a plan can be repeated, and what is not chosen does not strike',
+    async () => {
+      const whole = await simulate({ algorithm, seed: 4, operations: 50 });
+      expect(whole.planned).toBeGreaterThan(2);
+      const part = await simulate({
+        algorithm,
+        seed: 4,
+        operations: 50,
+        leaderChanges: 0,
+        nodes: 3,
+        strikes: [0, 2],
+        calm: ['weather', 'clocks', 'speed', 'limits', 'groups'],
+      });
+      expect(part.violation).toBeUndefined();
+      expect(part.nodes).toBe(3);
+      expect(part.planned).toBe(whole.planned);
+      const struck = Object.values(part.strikes).reduce((sum, count) => sum + count, 0);
+      expect(struck).toBeGreaterThanOrEqual(2);
+      expect(struck).toBeLessThan(Object.values(whole.strikes).reduce((sum, count) => sum + count, 0));
+      expect(part.faults).toMatchObject({ dropped: 0, duplicated: 0, reordered: 0 });
+    },
+  );
 });
 
 test('a bug that nobody planted is refused by name', async () => {

@@ -56,7 +56,7 @@ export class RealPostgres implements AsyncDisposable {
     this.port = port;
   }
 
-  /** All servers of a process have the same system identifier. */
+  /** All servers of one version have the same system identifier. */
   static start(...settings: string[]): Promise<RealPostgres> {
     return RealPostgres.#with(async (server) => {
       image ??= createImage(setup);
