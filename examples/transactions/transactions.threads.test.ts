@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag rotating
 /** Runs the programs of docs/guides/transactions.md, in virtual time except for the one that serves HTTP. */
 import { Cluster } from 'quorate';
 import { connect } from 'quorate/browser';

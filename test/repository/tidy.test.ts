@@ -260,23 +260,21 @@ describe('files', () => {
   });
 
   test('only files that guard no data rotate among the turns of CI', () => {
-    const tagged = tests.filter(({ text }) => /@module-tag\srotating\b/.test(text)).map(({ path }) => path);
+    const all = [...tests, ...filesBelow('test/repository', '.ts').map(read)];
+    const tagged = all
+      .filter(({ text }) => /^\/\/ @module-tag\srotating$/m.test(text))
+      .map(({ path }) => path);
     expect(tagged.filter((path) => !path.startsWith('packages/bench/')).sort()).toEqual([
       'packages/cli/test/actors/actors.etcd.test.ts',
-      'packages/cli/test/console/clicks.browser.test.ts',
-      'packages/cli/test/console/console.browser.test.ts',
-      'packages/cli/test/console/console.threads.test.ts',
       'packages/cli/test/console/outages.browser.test.ts',
       'packages/cli/test/stalled-output.threads.test.ts',
       'packages/cluster/test/app-flags.threads.test.ts',
       'packages/cluster/test/large-state.threads.test.ts',
       'packages/cluster/test/memory.threads.test.ts',
       'packages/cluster/test/monitoring.threads.test.ts',
-      'packages/core/test/computing.threads.test.ts',
       'packages/core/test/process-end.threads.test.ts',
       'packages/core/test/start-pool.threads.test.ts',
       'packages/services/test/actors/skipped-time.isolated.test.ts',
-      'packages/services/test/actors/slow-handlers.test.ts',
       'packages/services/test/actors/tracing.test.ts',
       'packages/services/test/etcd/history.etcd.test.ts',
       'packages/services/test/jobs/tracing.threads.test.ts',
@@ -294,6 +292,7 @@ describe('files', () => {
       'packages/simulation/test/quepaxa/conformance.test.ts',
       'packages/simulation/test/thread-pool/model.test.ts',
       'packages/sql/test/removal.threads.test.ts',
+      'test/repository/released-formats.test.ts',
     ]);
   });
 

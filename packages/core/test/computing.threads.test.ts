@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag rotating
 /** Buffers, handlers that block, and the end of a program, on real threads. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,6 +8,7 @@ import { runInNewContext } from 'node:vm';
 import { MessageChannel } from 'node:worker_threads';
 import { ActorSystem, defineActor, silentLog, transfer } from '@quorate/core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { isTurnOf } from './ci-sample.ts';
 
 const moduleOf = (name: string): URL => new URL(`./threads/${name}.mjs`, import.meta.url);
 const url = moduleOf('computer');
@@ -265,8 +265,12 @@ test('with `stopWhenIdle`, a program waits for its calls, stops its actors, and 
   expect(await outputOf('stop-when-idle')).toBe('slept\n0\n1\nERR_OUTCOME_UNKNOWN\nstopped\n');
 });
 
-test('a million items reach a slow reader in constant memory', { timeout: 300_000 }, async () => {
-  const { count, grownBytes } = JSON.parse(await outputOf('long-stream'));
-  expect(count).toBe(1e6);
-  expect(Math.max(...grownBytes.map(Math.abs))).toBeLessThan(2e6);
-});
+test.runIf(isTurnOf(2))(
+  'a million items reach a slow reader in constant memory',
+  { timeout: 300_000 },
+  async () => {
+    const { count, grownBytes } = JSON.parse(await outputOf('long-stream'));
+    expect(count).toBe(1e6);
+    expect(Math.max(...grownBytes.map(Math.abs))).toBeLessThan(2e6);
+  },
+);

@@ -1,4 +1,3 @@
-// @module-tag rotating
 /** A click or a key acts only on the item that the user has chosen, however the list changes meanwhile. */
 import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';

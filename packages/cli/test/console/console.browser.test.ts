@@ -1,10 +1,10 @@
-// @module-tag rotating
 /** The console's page in Chromium. */
 import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';
 import { DurableActors, Files, Jobs, Kv, Locks } from '@quorate/services';
 import type { Locator } from 'playwright-core';
 import { expect, test, vi } from 'vitest';
+import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { startDesk } from '../actors/repairs.ts';
 import { expectUnblocked, fillShop, shop } from '../actors/shop.ts';
@@ -20,75 +20,78 @@ useBrowser();
 const numberIn = async (locator: Locator): Promise<number> =>
   Number((await textOf(locator, /[\d,]+/)).replaceAll(',', ''));
 
-test('a click kills the leader, another node leads, and the keyboard brings the first one back', async () => {
-  const folder = new Folder();
-  const demo = await RunningConsole.start(folder, '--demo', { TMPDIR: folder.path });
-  const { page, mishaps } = await open(demo.url);
-  const figure = (id: string, line = 0): Locator => page.locator(`#${id} dd`).nth(line);
-  await textOf(figure('acknowledged'), /^[1-9]/);
+test.runIf(isTurnOf(0))(
+  'a click kills the leader, another node leads, and the keyboard brings the first one back',
+  async () => {
+    const folder = new Folder();
+    const demo = await RunningConsole.start(folder, '--demo', { TMPDIR: folder.path });
+    const { page, mishaps } = await open(demo.url);
+    const figure = (id: string, line = 0): Locator => page.locator(`#${id} dd`).nth(line);
+    await textOf(figure('acknowledged'), /^[1-9]/);
 
-  const leader = await textOf(figure('leader'), /^[a-e]$/);
-  const card = page.getByRole('article', { name: `Node ${leader}` });
-  await card.getByRole('button', { name: 'Kill' }).click();
-  await textOf(card.locator('.role'), /Down/);
-  await textOf(figure('leader'), new RegExp(`^(?!${leader})[a-e]$`));
-  await textOf(page.locator('#events'), new RegExp(`node (?!${leader})[a-e] leads the default group`));
-  const time = await page.locator('#events time').first().textContent();
-  const ageMs = (Date.now() - Date.parse(`1970-01-01T${time}Z`)) % 86_400_000;
-  expect(ageMs).toBeLessThan(600_000);
-  await textOf(card.locator('.lag'), /^[1-9][\d,]+$/);
-  const missed = (await numberIn(card.locator('.applied'))) + (await numberIn(card.locator('.lag')));
-  const acknowledged = await numberIn(figure('acknowledged'));
+    const leader = await textOf(figure('leader'), /^[a-e]$/);
+    const card = page.getByRole('article', { name: `Node ${leader}` });
+    await card.getByRole('button', { name: 'Kill' }).click();
+    await textOf(card.locator('.role'), /Down/);
+    await textOf(figure('leader'), new RegExp(`^(?!${leader})[a-e]$`));
+    await textOf(page.locator('#events'), new RegExp(`node (?!${leader})[a-e] leads the default group`));
+    const time = await page.locator('#events time').first().textContent();
+    const ageMs = (Date.now() - Date.parse(`1970-01-01T${time}Z`)) % 86_400_000;
+    expect(ageMs).toBeLessThan(600_000);
+    await textOf(card.locator('.lag'), /^[1-9][\d,]+$/);
+    const missed = (await numberIn(card.locator('.applied'))) + (await numberIn(card.locator('.lag')));
+    const acknowledged = await numberIn(figure('acknowledged'));
 
-  // The button has kept the focus through all updates, and now restarts the node.
-  await textOf(page.locator('button:focus:not([aria-busy])'), /Restart/);
-  await page.keyboard.press('Enter');
-  await vi.waitUntil(async () => (await numberIn(card.locator('.applied'))) >= missed, patient);
-  await textOf(card.locator('.role'), /Follower|Leader/);
-  await vi.waitUntil(async () => (await numberIn(figure('lost', 1))) > acknowledged, patient);
-  expect([await numberIn(figure('lost')), await numberIn(figure('duplicated'))]).toEqual([0, 0]);
-  expect(await page.locator('.charts canvas').count()).toBe(3);
+    // The button has kept the focus through all updates, and now restarts the node.
+    await textOf(page.locator('button:focus:not([aria-busy])'), /Restart/);
+    await page.keyboard.press('Enter');
+    await vi.waitUntil(async () => (await numberIn(card.locator('.applied'))) >= missed, patient);
+    await textOf(card.locator('.role'), /Follower|Leader/);
+    await vi.waitUntil(async () => (await numberIn(figure('lost', 1))) > acknowledged, patient);
+    expect([await numberIn(figure('lost')), await numberIn(figure('duplicated'))]).toEqual([0, 0]);
+    expect(await page.locator('.charts canvas').count()).toBe(3);
 
-  await textOf(page.locator('#messages'), /raft.*append-accepted.*vote-request/);
-  await textOf(figure('leader', 1), /in term \d/);
-  const lagging = await textOf(page.locator('.member[data-tone="plain"] .name').first(), /[a-e]/);
-  await demo.perform({ name: 'cut', target: lagging });
-  // A change that has timed out on a busy machine is safe to retry.
-  await vi.waitUntil(
-    async () => (await demo.perform({ name: 'swap', target: 'multi-paxos' })).startsWith('200'),
-    patient,
-  );
-  await textOf(
-    page.locator('#messages'),
-    /raft in the default group, before the swap.*multi-paxos.*Phase 2a/,
-  );
-  await textOf(figure('leader', 1), /in ballot \d/);
-  await textOf(page.locator('.member[data-tone="lead"]').first(), /Ballot/);
-  await textOf(page.getByRole('article', { name: `Node ${lagging}` }), /Term, epoch \d/);
-  const elections = page.locator('#events li', { hasText: 'leads the default group' });
-  await textOf(elections.first(), /in ballot \d/);
-  await textOf(elections.last(), /in term \d/);
+    await textOf(page.locator('#messages'), /raft.*append-accepted.*vote-request/);
+    await textOf(figure('leader', 1), /in term \d/);
+    const lagging = await textOf(page.locator('.member[data-tone="plain"] .name').first(), /[a-e]/);
+    await demo.perform({ name: 'cut', target: lagging });
+    // A change that has timed out on a busy machine is safe to retry.
+    await vi.waitUntil(
+      async () => (await demo.perform({ name: 'swap', target: 'multi-paxos' })).startsWith('200'),
+      patient,
+    );
+    await textOf(
+      page.locator('#messages'),
+      /raft in the default group, before the swap.*multi-paxos.*Phase 2a/,
+    );
+    await textOf(figure('leader', 1), /in ballot \d/);
+    await textOf(page.locator('.member[data-tone="lead"]').first(), /Ballot/);
+    await textOf(page.getByRole('article', { name: `Node ${lagging}` }), /Term, epoch \d/);
+    const elections = page.locator('#events li', { hasText: 'leads the default group' });
+    await textOf(elections.first(), /in ballot \d/);
+    await textOf(elections.last(), /in term \d/);
 
-  await page.setViewportSize({ width: 375, height: 700 });
-  await vi.waitUntil(
-    async () => (await page.evaluate('document.documentElement.scrollWidth')) === 375,
-    patient,
-  );
-  expect(mishaps).toEqual([]);
+    await page.setViewportSize({ width: 375, height: 700 });
+    await vi.waitUntil(
+      async () => (await page.evaluate('document.documentElement.scrollWidth')) === 375,
+      patient,
+    );
+    expect(mishaps).toEqual([]);
 
-  await page.getByRole('link', { name: 'Workflows' }).click();
-  await textOf(page.locator('#tables'), /order-17completed.*order-18waiting/);
-  page.once('dialog', (dialog) => void dialog.accept());
-  await page.getByRole('button', { name: 'Cancel order-18' }).click();
-  await textOf(page.locator('#tables'), /order-18cancelled/);
+    await page.getByRole('link', { name: 'Workflows' }).click();
+    await textOf(page.locator('#tables'), /order-17completed.*order-18waiting/);
+    page.once('dialog', (dialog) => void dialog.accept());
+    await page.getByRole('button', { name: 'Cancel order-18' }).click();
+    await textOf(page.locator('#tables'), /order-18cancelled/);
 
-  await page.getByRole('link', { name: 'Actors' }).click();
-  await page.locator('#index').selectOption({ label: 'byTime (changedAt)' });
-  await textOf(page.locator('#tables'), /byTime in this range: 2/);
+    await page.getByRole('link', { name: 'Actors' }).click();
+    await page.locator('#index').selectOption({ label: 'byTime (changedAt)' });
+    await textOf(page.locator('#tables'), /byTime in this range: 2/);
 
-  await demo.run.end('SIGINT');
-  await textOf(page.locator('#link'), /Disconnected/);
-});
+    await demo.run.end('SIGINT');
+    await textOf(page.locator('#link'), /Disconnected/);
+  },
+);
 
 test('markup in keys, values, names and errors is shown as text', async () => {
   const markup = (what: string): string => `<img src=x onerror=alert(1) class=injected>${what}`;
@@ -158,7 +161,7 @@ test('the view of actors opens on a stuck message, and a click drops it', async 
   expect(mishaps).toEqual([]);
 });
 
-test('an index is queried by its first fields, page by page', async () => {
+test.runIf(isTurnOf(2))('an index is queried by its first fields, page by page', async () => {
   const folder = new Folder();
   const storage = { directory: join(folder.path, 'data'), shared: true };
   await using desk = await startDesk({ nodes: 1, storage });
@@ -203,7 +206,7 @@ test('an index is queried by its first fields, page by page', async () => {
   expect(mishaps).toEqual([]);
 });
 
-test('links lead from a stuck order to the error of its job, and back', async () => {
+test.runIf(isTurnOf(2))('links lead from a stuck order to the error of its job, and back', async () => {
   const folder = new Folder();
   const { jobId } = await startStuckOrders(folder);
   const { url } = await RunningConsole.start(folder, '--directory data --write');
@@ -265,46 +268,49 @@ test('a run is a timeline whose texts stay text, and a click cancels it', async 
   expect(mishaps).toEqual([]);
 });
 
-test('on PostgreSQL it shows no terms, follows an actor and a run, and Back returns to a filter', async () => {
-  await using server = await RealPostgres.start('fsync=off');
-  const storage = { postgres: { url: server.url } };
-  const folder = new Folder();
-  folder.write('quorate.json', { storage });
-  const { cluster, runs } = await startCheckouts({ storage });
-  await using _stopping = cluster;
-  const { page, mishaps } = await open((await RunningConsole.start(folder, '--config quorate.json')).url);
-  const tables = page.locator('#tables');
-  await textOf(page.locator('#store'), /postgres/i);
-  await textOf(page.locator('#health'), /Healthy/);
-  expect(await page.locator('main').innerText()).not.toMatch(/\b(term|epoch|leader)/i);
+test.runIf(isTurnOf(1))(
+  'on PostgreSQL it shows no terms, follows an actor and a run, and Back returns to a filter',
+  async () => {
+    await using server = await RealPostgres.start('fsync=off');
+    const storage = { postgres: { url: server.url } };
+    const folder = new Folder();
+    folder.write('quorate.json', { storage });
+    const { cluster, runs } = await startCheckouts({ storage });
+    await using _stopping = cluster;
+    const { page, mishaps } = await open((await RunningConsole.start(folder, '--config quorate.json')).url);
+    const tables = page.locator('#tables');
+    await textOf(page.locator('#store'), /postgres/i);
+    await textOf(page.locator('#health'), /Healthy/);
+    expect(await page.locator('main').innerText()).not.toMatch(/\b(term|epoch|leader)/i);
 
-  await page.getByRole('link', { name: 'Actors' }).click();
-  await textOf(tables, /Actors of till/);
-  await page.getByRole('link', { name: 'ada' }).click();
-  await textOf(tables, /^Actor till.*2100-01-01/s);
-  const tills = await DurableActors.open(cluster, 'till', till, limits);
-  await tills.at('ada', limits).closeAt(Date.UTC(2101, 0));
-  await textOf(tables, /2101-01-01/);
+    await page.getByRole('link', { name: 'Actors' }).click();
+    await textOf(tables, /Actors of till/);
+    await page.getByRole('link', { name: 'ada' }).click();
+    await textOf(tables, /^Actor till.*2100-01-01/s);
+    const tills = await DurableActors.open(cluster, 'till', till, limits);
+    await tills.at('ada', limits).closeAt(Date.UTC(2101, 0));
+    await textOf(tables, /2101-01-01/);
 
-  await page.getByRole('link', { name: 'Workflows' }).click();
-  await textOf(tables, /changed/);
-  await page.getByLabel('Id begins with').fill('la');
-  await page.locator('#status').selectOption('waiting');
-  await page.getByRole('button', { name: 'Show' }).click();
-  await page.getByRole('link', { name: 'late' }).click();
-  await textOf(tables, /notice shippedwaiting/);
-  await page.goBack();
-  await textOf(tables, /Runs of checkout/);
-  expect(await tables.locator('table').last().getByRole('link').allTextContents()).toEqual(['late']);
-  expect(await page.getByLabel('Id begins with').inputValue()).toBe('la');
-  expect(await page.locator('#status').inputValue()).toBe('waiting');
-  await page.goForward();
-  await textOf(tables, /notice shippedwaiting/);
-  await runs.at('late', limits).notify('shipped', 'parcel 2');
-  await textOf(tables, /Statuscompleted/);
+    await page.getByRole('link', { name: 'Workflows' }).click();
+    await textOf(tables, /changed/);
+    await page.getByLabel('Id begins with').fill('la');
+    await page.locator('#status').selectOption('waiting');
+    await page.getByRole('button', { name: 'Show' }).click();
+    await page.getByRole('link', { name: 'late' }).click();
+    await textOf(tables, /notice shippedwaiting/);
+    await page.goBack();
+    await textOf(tables, /Runs of checkout/);
+    expect(await tables.locator('table').last().getByRole('link').allTextContents()).toEqual(['late']);
+    expect(await page.getByLabel('Id begins with').inputValue()).toBe('la');
+    expect(await page.locator('#status').inputValue()).toBe('waiting');
+    await page.goForward();
+    await textOf(tables, /notice shippedwaiting/);
+    await runs.at('late', limits).notify('shipped', 'parcel 2');
+    await textOf(tables, /Statuscompleted/);
 
-  // A list that gets no answer must not pass for a current one.
-  await page.route('**/list/**', () => undefined);
-  await textOf(page.locator('#link'), /Waiting for data/);
-  expect(mishaps).toEqual([]);
-});
+    // A list that gets no answer must not pass for a current one.
+    await page.route('**/list/**', () => undefined);
+    await textOf(page.locator('#link'), /Waiting for data/);
+    expect(mishaps).toEqual([]);
+  },
+);

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag rotating
 /** `quorate console` on real clusters, through its HTTP interface. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

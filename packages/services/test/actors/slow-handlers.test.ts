@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag rotating
 /** Handlers that take simulated time: they delay only their own actor. */
 import type { ClusterOptions } from '@quorate/cluster';
 import { World } from '@quorate/simulation/internal';

@@ -5,7 +5,7 @@ import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { closeAuctions, type Deploy } from './closing-auctions.ts';
 
-test.runIf(isTurnOf(2))(
+test.runIf(isTurnOf(0))(
   'on PostgreSQL, no accepted bid is lost, no late bid wins, and each auction creates one job',
   async () => {
     await using server = await RealPostgres.start();

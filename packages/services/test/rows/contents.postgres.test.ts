@@ -5,7 +5,6 @@ import type { PostgresOptions } from '@quorate/cluster';
 import { seededRandom } from '@quorate/core';
 import { DurableActors, enableTracing, Jobs } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { QueueClient } from '../../dist/jobs/queue/queue-client.js';
 import { type ProgramRun, replay } from '../actors/collection-model.ts';
 import { Hold } from '../intercept.ts';
@@ -264,18 +263,15 @@ describe('three instances on rows', () => {
     expect(await server.sql(`SELECT ${count('entries')}`)).toBe(await server.sql(owned));
   });
 
-  test.runIf(isTurnOf(2))(
-    'a handler that needs too many round trips fails, and is told what to do',
-    async () => {
-      await at('vast').fill(0, 1_200);
-      // A collection of this size is never read whole.
-      await server.sql("UPDATE quorate.actor_collections SET size = 1e7 WHERE id = 'vast'");
-      await expect(at('vast').pick(600, 2)).rejects.toThrow(
-        /too many round trips .* "one": .* range\(\).* at most 500/,
-      );
-      expect(await at('vast').pick(20, 2)).toBe(20);
-    },
-  );
+  test('a handler that needs too many round trips fails, and is told what to do', async () => {
+    await at('vast').fill(0, 1_200);
+    // A collection of this size is never read whole.
+    await server.sql("UPDATE quorate.actor_collections SET size = 1e7 WHERE id = 'vast'");
+    await expect(at('vast').pick(600, 2)).rejects.toThrow(
+      /too many round trips .* "one": .* range\(\).* at most 500/,
+    );
+    expect(await at('vast').pick(20, 2)).toBe(20);
+  });
 
   test('a job is relayed although a later one has committed first', async () => {
     const session = await site.session(server);

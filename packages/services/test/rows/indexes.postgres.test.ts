@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';
 import { DurableActors } from '@quorate/services';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { thirdInCi } from '../../../core/test/ci-sample.ts';
 import { expectLivePages, expectSimultaneousQueries } from '../actors/indexes/all-ranges.ts';
 import { cases, expectBackfillInMetrics, ranked } from '../actors/indexes/deploys.ts';
 import {
@@ -50,8 +49,7 @@ describe('on rows', { timeout: 120_000 }, () => {
     await expectLivePages((await start(site, '/live')).cluster, patient.timeoutMs);
   });
 
-  // `log.test.ts` runs all these cases in each turn.
-  test.for(thirdInCi(Object.entries(cases).map(([name, run], at) => [name, run, at] as const)))(
+  test.for(Object.entries(cases).map(([name, run], at) => [name, run, at] as const))(
     '%s',
     async ([, run, at]) => {
       await using site = new Site();

@@ -1,4 +1,4 @@
-// @module-tag nightly
+// @module-tag rotating
 /** Needs `etcd` on the PATH (Debian: `apt install etcd-server`). `npm run test:etcd` runs it. */
 import { expect, test } from 'vitest';
 import { etcd } from '../../../dist/commands/peers/etcd.js';

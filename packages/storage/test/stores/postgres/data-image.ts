@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { crc32 } from 'node:zlib';
 import { root } from '../../../../../build/workspace.js';
 import type { Server } from '../../../../bench/dist/commands/peers/member-processes.js';
 import {
@@ -34,7 +35,8 @@ async function pipe(
 async function initialize(server: Server, folder: string): Promise<void> {
   const cache = join(root, 'node_modules/.cache/quorate-postgres');
   const version = await runTool(server, 'initdb', '--version');
-  const file = join(cache, `${version.replace(/\W+/g, '-')}.tar`);
+  // The text of the function has the flags of `initdb`.
+  const file = join(cache, `${crc32(`${version} ${createData}`)}.tar`);
   if (existsSync(file)) return unpackImage(server, readFileSync(file));
   await createData(server, join(folder, 'data'));
   mkdirSync(cache, { recursive: true });

@@ -7,7 +7,6 @@ import { internalsOfOpened } from '@quorate/services/actors/durable-actors';
 import { runsOfOpened } from '@quorate/services/workflows/workflows';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { quorateCommand } from '../../../../../test/install/embed/room-app.ts';
-import { isTurnOf } from '../../../../core/test/ci-sample.ts';
 import { password, urlOf } from '../../../../storage/test/stores/postgres/real-postgres.ts';
 import {
   begin,
@@ -39,100 +38,93 @@ const interrupted = (...statements: string[]): string =>
   `BEGIN; ${statements.join('; ')};
   UPDATE inbox.entries SET claims = 1, in_doubt_since = now() - interval '2 days' WHERE number = 0 AND args->>0 <> 'behind'; COMMIT`;
 
-test.runIf(isTurnOf(0))(
-  'the health, the metrics, the command and the console show each kind of trouble, and cure it',
-  async () => {
-    const storage = { postgres: { ...postgres.newPrefix(), actors: 'rows' as const } };
-    const shop = await openShop({ storage, inbox: true });
-    const { ledger } = shop.actors;
-    await Promise.all([
-      ledger.at('closed', patient).set('isClosed', true),
-      ledger.at('broken', patient).set('isBroken', true),
-    ]);
-    const refused = await shop.sql(send('closed', 'add', 1));
-    const failing = await shop.sql(send('broken', 'add', 1));
-    await shop.sql(
-      send('broken', 'add', 2),
-      interrupted(send('lost', 'add', 1), send('lost', 'add', 'behind')),
-      "SELECT inbox.send('unknown', 'a', 'add')",
-      "UPDATE inbox.entries SET sent_at = now() - interval '2 minutes' WHERE name = 'unknown'",
-    );
-    await eventually(async () =>
-      expect(await problemsOf(shop)).toEqual([
-        expect.stringMatching(
-          `^1 entry of the inbox is refused.*the ledger is closed.*inbox retry ${refused}`,
-        ),
-        expect.stringMatching(/^1 entry of the inbox is doubtful.*"lost"/),
-        expect.stringMatching(/^1 entry of the inbox is failing.*"broken": .*broken/),
-        expect.stringMatching(/^1 entry of the inbox is waiting for over a minute.*"unknown"/),
-      ]),
-    );
-    const metrics = await shop.cluster.prometheus({ timeoutMs: 20_000 });
-    for (const line of [
-      'ledger",state="waiting"} 3',
-      'ledger",state="doubtful"} 1',
-      'ledger",state="refused"} 1',
-      'echo",state="waiting"} 0',
-    ])
-      expect(metrics).toContain(`quorate_inbox_entries{name="${line}\n`);
-    expect(metrics).toMatch(/quorate_inbox_oldest_waiting_seconds\{name="unknown"\} 1\d\d/);
-    await (await commit(shop, ({ actors }) => actors.ledger.at('free').add(1))).delivered(patient);
-    expect(await Promise.all(['closed', 'broken', 'lost', 'free'].map(shop.tokensOf))).toEqual([
-      [],
-      [],
-      undefined,
-      [1],
-    ]);
+test('the health, the metrics, the command and the console show each kind of trouble, and cure it', async () => {
+  const storage = { postgres: { ...postgres.newPrefix(), actors: 'rows' as const } };
+  const shop = await openShop({ storage, inbox: true });
+  const { ledger } = shop.actors;
+  await Promise.all([
+    ledger.at('closed', patient).set('isClosed', true),
+    ledger.at('broken', patient).set('isBroken', true),
+  ]);
+  const refused = await shop.sql(send('closed', 'add', 1));
+  const failing = await shop.sql(send('broken', 'add', 1));
+  await shop.sql(
+    send('broken', 'add', 2),
+    interrupted(send('lost', 'add', 1), send('lost', 'add', 'behind')),
+    "SELECT inbox.send('unknown', 'a', 'add')",
+    "UPDATE inbox.entries SET sent_at = now() - interval '2 minutes' WHERE name = 'unknown'",
+  );
+  await eventually(async () =>
+    expect(await problemsOf(shop)).toEqual([
+      expect.stringMatching(`^1 entry of the inbox is refused.*the ledger is closed.*inbox retry ${refused}`),
+      expect.stringMatching(/^1 entry of the inbox is doubtful.*"lost"/),
+      expect.stringMatching(/^1 entry of the inbox is failing.*"broken": .*broken/),
+      expect.stringMatching(/^1 entry of the inbox is waiting for over a minute.*"unknown"/),
+    ]),
+  );
+  const metrics = await shop.cluster.prometheus({ timeoutMs: 20_000 });
+  for (const line of [
+    'ledger",state="waiting"} 3',
+    'ledger",state="doubtful"} 1',
+    'ledger",state="refused"} 1',
+    'echo",state="waiting"} 0',
+  ])
+    expect(metrics).toContain(`quorate_inbox_entries{name="${line}\n`);
+  expect(metrics).toMatch(/quorate_inbox_oldest_waiting_seconds\{name="unknown"\} 1\d\d/);
+  await (await commit(shop, ({ actors }) => actors.ledger.at('free').add(1))).delivered(patient);
+  expect(await Promise.all(['closed', 'broken', 'lost', 'free'].map(shop.tokensOf))).toEqual([
+    [],
+    [],
+    undefined,
+    [1],
+  ]);
 
-    expect(await quorate('inbox')).toMatch(/ledger +3 +1 +1 +\d+ s/);
-    const doubtful = JSON.parse(await quorate('inbox', 'list', '--state', 'doubtful', '--json'));
-    expect(doubtful).toMatchObject({ id: 'lost', isInDoubt: true });
-    folder.write('quorate.json', { storage });
-    expect(JSON.parse(await quorate('status', '--json')).warnings).toEqual(
-      ['refused', 'doubtful', 'failing', 'waiting'].map((kind) =>
-        expect.stringContaining(`inbox is ${kind}`),
-      ),
-    );
-    await ledger.at('closed', patient).set('isClosed', false);
-    expect(await quorate('inbox', 'retry', refused)).toContain(
-      'Sent the call "add" of "ledger" "closed" again.',
-    );
-    expect(await quorate('inbox', 'drop', failing)).toContain('Dropped the call');
-    await expect(quorate('inbox', 'drop', failing)).rejects.toThrow('has no entry');
-    await expect(quorate('inbox', 'drop', "' OR true --")).rejects.toThrow('the UUID');
-    await ledger.at('broken', patient).set('isBroken', false);
+  expect(await quorate('inbox')).toMatch(/ledger +3 +1 +1 +\d+ s/);
+  const doubtful = JSON.parse(await quorate('inbox', 'list', '--state', 'doubtful', '--json'));
+  expect(doubtful).toMatchObject({ id: 'lost', isInDoubt: true });
+  folder.write('quorate.json', { storage });
+  expect(JSON.parse(await quorate('status', '--json')).warnings).toEqual(
+    ['refused', 'doubtful', 'failing', 'waiting'].map((kind) => expect.stringContaining(`inbox is ${kind}`)),
+  );
+  await ledger.at('closed', patient).set('isClosed', false);
+  expect(await quorate('inbox', 'retry', refused)).toContain(
+    'Sent the call "add" of "ledger" "closed" again.',
+  );
+  expect(await quorate('inbox', 'drop', failing)).toContain('Dropped the call');
+  await expect(quorate('inbox', 'drop', failing)).rejects.toThrow('has no entry');
+  await expect(quorate('inbox', 'drop', "' OR true --")).rejects.toThrow('the UUID');
+  await ledger.at('broken', patient).set('isBroken', false);
 
-    const child = spawn(process.execPath, [quorateCommand, 'console', '--write', '--json']);
-    onTestFinished(() => void child.kill('SIGKILL'));
-    const { url } = JSON.parse(String((await once(child.stdout, 'data'))[0]));
-    const { tables } = (await (await fetch(new URL('list/inbox?prefix=ledger', url))).json()) as {
-      tables: { title: string; rows: { buttons: { action: object }[] }[] }[];
-    };
-    const action = tables.find(({ title }) => title === 'Doubtful')?.rows[0]?.buttons[0]?.action;
-    expect(action).toEqual({ name: 'retry-entry', target: doubtful.key });
-    let updates = '';
-    for await (const bytes of (await fetch(new URL('updates', url))).body ?? []) {
-      updates += Buffer.from(bytes);
-      if (updates.includes('1 entry of the inbox is doubtful')) break;
-    }
-    const headers = { 'content-type': 'application/json', origin: new URL(url).origin };
-    const response = await fetch(new URL('action', url), {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(action),
-    });
-    expect(await response.text()).toContain('again');
+  const child = spawn(process.execPath, [quorateCommand, 'console', '--write', '--json']);
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const { url } = JSON.parse(String((await once(child.stdout, 'data'))[0]));
+  const { tables } = (await (await fetch(new URL('list/inbox?prefix=ledger', url))).json()) as {
+    tables: { title: string; rows: { buttons: { action: object }[] }[] }[];
+  };
+  const action = tables.find(({ title }) => title === 'Doubtful')?.rows[0]?.buttons[0]?.action;
+  expect(action).toEqual({ name: 'retry-entry', target: doubtful.key });
+  let updates = '';
+  for await (const bytes of (await fetch(new URL('updates', url))).body ?? []) {
+    updates += Buffer.from(bytes);
+    if (updates.includes('1 entry of the inbox is doubtful')) break;
+  }
+  const headers = { 'content-type': 'application/json', origin: new URL(url).origin };
+  const response = await fetch(new URL('action', url), {
+    method: 'POST',
+    headers,
+    body: JSON.stringify(action),
+  });
+  expect(await response.text()).toContain('again');
 
-    await shop.sql("DELETE FROM inbox.entries WHERE name = 'unknown'");
-    await until(shop, 'count(*) = 0 FROM inbox.entries');
-    expect(await Promise.all(['closed', 'broken', 'lost'].map(shop.tokensOf))).toEqual([
-      [1],
-      [2],
-      [1, 'behind'],
-    ]);
-    expect(await problemsOf(shop)).toEqual([]);
-  },
-);
+  await shop.sql("DELETE FROM inbox.entries WHERE name = 'unknown'");
+  await until(shop, 'count(*) = 0 FROM inbox.entries');
+  expect(await Promise.all(['closed', 'broken', 'lost'].map(shop.tokensOf))).toEqual([
+    [1],
+    [2],
+    [1, 'behind'],
+  ]);
+  expect(await problemsOf(shop)).toEqual([]);
+});
 
 test.each(['rows', 'log'] as const)(
   'a repeated entry gets the answer of its key, however old, in the %s',
@@ -289,7 +281,7 @@ test('other data has to adopt the inbox, which keeps its entries and stops the f
   expect([await former.tokensOf('a'), await next.tokensOf('a')]).toEqual([undefined, [1]]);
 });
 
-test.runIf(isTurnOf(1))('the options are checked without showing a URL', async () => {
+test('the options are checked without showing a URL', async () => {
   for (const [inbox, text] of [
     [postgres.url, 'an object with url or schema'],
     [{ url: undefined }, 'inbox.url'],
@@ -343,39 +335,36 @@ test('a role that may create nothing runs on what `quorate schema` prints, and o
   await asClerk(await quorate('schema', 'own', '--inbox', 'absent'));
 });
 
-test.runIf(isTurnOf(2))(
-  'an idle inbox takes at most five statements a second, and a slow poll at most a tenth of the time',
-  async () => {
-    const shop = await openShop();
-    const statementsIn = async (ms: number): Promise<number> => {
-      const now = 'SELECT extract(epoch FROM clock_timestamp())';
-      const [from, began] = [postgres.log.length, await postgres.sql(now)];
-      await sleep(ms);
-      const count = postgres.log
-        .slice(from)
-        .filter((line) => /(statement|execute).*/.test(line) && line.includes(shop.schema)).length;
-      return count / (Number(await postgres.sql(now)) - Number(began));
-    };
-    await postgres.set('log_statement', 'all');
-    onTestFinished(() => postgres.set('log_statement', 'none'));
-    await eventually(async () => {
-      const rate = await statementsIn(2_000);
-      expect(rate).toBeGreaterThan(0);
-      expect(rate).toBeLessThanOrEqual(5);
-    });
-    // Dead rows beside an old snapshot have this effect.
-    await shop.sql(
-      'ALTER FUNCTION inbox.settle RENAME TO former; CREATE FUNCTION inbox.settle(done uuid[], others jsonb) RETURNS void ' +
-        "LANGUAGE sql AS 'SELECT pg_sleep(0.1); SELECT inbox.former(done, others)'",
-    );
-    let isOver = false;
-    const waking = (async () => {
-      const later = await shop.afterCommit(await begin());
-      while (!isOver) await later.delivered({ timeoutMs: 20 }).catch(() => undefined);
-    })();
-    const rate = await statementsIn(3_000);
-    isOver = true;
-    await waking;
-    expect(rate).toBeLessThan(2);
-  },
-);
+test('an idle inbox takes at most five statements a second, and a slow poll at most a tenth of the time', async () => {
+  const shop = await openShop();
+  const statementsIn = async (ms: number): Promise<number> => {
+    const now = 'SELECT extract(epoch FROM clock_timestamp())';
+    const [from, began] = [postgres.log.length, await postgres.sql(now)];
+    await sleep(ms);
+    const count = postgres.log
+      .slice(from)
+      .filter((line) => /(statement|execute).*/.test(line) && line.includes(shop.schema)).length;
+    return count / (Number(await postgres.sql(now)) - Number(began));
+  };
+  await postgres.set('log_statement', 'all');
+  onTestFinished(() => postgres.set('log_statement', 'none'));
+  await eventually(async () => {
+    const rate = await statementsIn(2_000);
+    expect(rate).toBeGreaterThan(0);
+    expect(rate).toBeLessThanOrEqual(5);
+  });
+  // Dead rows beside an old snapshot have this effect.
+  await shop.sql(
+    'ALTER FUNCTION inbox.settle RENAME TO former; CREATE FUNCTION inbox.settle(done uuid[], others jsonb) RETURNS void ' +
+      "LANGUAGE sql AS 'SELECT pg_sleep(0.1); SELECT inbox.former(done, others)'",
+  );
+  let isOver = false;
+  const waking = (async () => {
+    const later = await shop.afterCommit(await begin());
+    while (!isOver) await later.delivered({ timeoutMs: 20 }).catch(() => undefined);
+  })();
+  const rate = await statementsIn(3_000);
+  isOver = true;
+  await waking;
+  expect(rate).toBeLessThan(2);
+});
