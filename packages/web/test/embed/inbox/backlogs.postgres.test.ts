@@ -64,7 +64,8 @@ test('failing receivers with backlogs, and a name that no instance has, delay no
   expect(await count(shop)).toBe(8_000);
 });
 
-test('the entries of one actor share commits, and none passes one that fails', async () => {
+/** Delivers 96 entries and three more, of which the second fails. @returns the number of commits that this took */
+async function commitsOfOneActor(): Promise<number> {
   const shop = await openShop();
   const commits = async () =>
     Number(
@@ -82,13 +83,22 @@ test('the entries of one actor share commits, and none passes one that fails', a
     await ledger.set('isBroken', false);
   });
   await eventually(async () => expect(await count(shop, 'failures > 0')).toBe(1));
-  expect((await commits()) - before).toBeLessThan(tokens.length / 2);
+  const made = (await commits()) - before;
   expect(await shop.actors.ledger.get('a', patient)).toMatchObject({
     tokens: tokens.toSpliced(40, 1),
     isBroken: true,
   });
   expect(await count(shop, "state = 'waiting'")).toBe(2);
   expect(await count(shop, "state = 'refused'")).toBe(1);
+  await shop.close();
+  return made;
+}
+
+test('the entries of one actor share commits, and none passes one that fails', async () => {
+  // On a busy machine the entries can miss their shared commit, and then go one by one. Their order has to hold each time.
+  let made = await commitsOfOneActor();
+  for (let tries = 1; made >= 48 && tries < 4; tries++) made = await commitsOfOneActor();
+  expect(made).toBeLessThan(48);
 });
 
 async function drain(length: number, receivers: number) {
