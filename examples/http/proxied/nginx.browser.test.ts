@@ -5,7 +5,6 @@ import { buildSync } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
 import { startMember } from '../../../packages/bench/dist/commands/peers/member-processes.js';
 import { freePorts } from '../../../packages/bench/dist/platform/free-ports.js';
-import { oneInCi } from '../../../packages/core/test/ci-sample.ts';
 import { RealPostgres } from '../../../packages/storage/test/stores/postgres/real-postgres.ts';
 import { serveExample, useBrowser } from '../../browse-example.ts';
 import { temporaryDirectory } from '../../run-example.ts';
@@ -94,7 +93,7 @@ async function expectEachCallOnce(url: string, tabs: readonly Tab[]): Promise<vo
   }
 }
 
-test.each(oneInCi(['a shared directory', 'rows']))(
+test.each(['a shared directory', 'rows'])(
   'on %s, SIGKILL, SIGTERM and lost answers neither lose nor double a call, and no view goes back',
   async (storage) => {
     const postgres = storage === 'rows' ? await RealPostgres.start() : undefined;

@@ -3,14 +3,13 @@
 import { cpSync, readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { oneInCi } from '../../core/test/ci-sample.ts';
 import { algorithms, countsOf, machineUrl, startLedger, temporaryDirectory } from './running-cluster.ts';
 
 const timeoutMs = 20_000;
 const nodes = ['a', 'b', 'c'];
 
-const stored = ['8056aac', 'state-4', 'state-5', 'state-6', 'placed', 'marks', 'level-2'].flatMap(
-  (name, at) => oneInCi(algorithms, at).map((algorithm) => ({ name, algorithm })),
+const stored = ['8056aac', 'state-4', 'state-5', 'state-6', 'placed', 'marks', 'level-2'].flatMap((name) =>
+  algorithms.map((algorithm) => ({ name, algorithm })),
 );
 
 test.each(stored)(

@@ -28,8 +28,7 @@ export function oneInCi<Row>(rows: readonly Row[], first = 0): readonly Row[] {
 
 /**
  * Whether this run has the case with that number. CI runs it in every third turn, so this is for a case that guards no data
- * itself, such as a bug that is planted to test a checker, or that only repeats another case in one more way to run.
- * The tag `rotating` does the same for a whole file.
+ * itself, such as a bug that is planted to test a checker. The tag `rotating` does the same for a whole file.
  */
 export function isTurnOf(number: number): boolean {
   return !isInCi || number % 3 === turn % 3;

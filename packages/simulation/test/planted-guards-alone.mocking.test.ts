@@ -1,7 +1,7 @@
 // @module-tag slow
 /** Where several guards protect against the same fault, taking out a single one changes nothing. */
 import { afterEach, expect, test } from 'vitest';
-import { oneInCi, thirdInCi } from '../../core/test/ci-sample.ts';
+import { oneInCi } from '../../core/test/ci-sample.ts';
 import { plantedGuards } from './guards/planted-guards.ts';
 import { plantOf, prepare, putAllBack, takeOut } from './guards/take-out.ts';
 
@@ -19,13 +19,10 @@ const singles = plantedGuards
     ),
   );
 
-test.each(thirdInCi(singles))(
-  '%s under %s: one of the guards that stand behind each other',
-  async (...single) => {
-    const [scenario, protocol, removal] = single;
-    await takeOut([removal]);
-    const transcript = readScenario(scenario);
-    const played = await playTranscript(transcript, protocol, plantOf([removal]));
-    expect(played.failure ?? firstDifference(transcript, played)).toBeUndefined();
-  },
-);
+test.each(singles)('%s under %s: one of the guards that stand behind each other', async (...single) => {
+  const [scenario, protocol, removal] = single;
+  await takeOut([removal]);
+  const transcript = readScenario(scenario);
+  const played = await playTranscript(transcript, protocol, plantOf([removal]));
+  expect(played.failure ?? firstDifference(transcript, played)).toBeUndefined();
+});

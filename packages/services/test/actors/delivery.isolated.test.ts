@@ -5,7 +5,6 @@ import { World } from '@quorate/simulation/internal';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Group } from '../../../cluster/src/groups/group.ts';
 import { Proposals } from '../../../consensus/src/replica/proposals.ts';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { all } from '../../../core/test/sequences.ts';
 import { actorCommandKind as kind } from '../../src/actors/message.ts';
 import { DurableActors, defineDurableActor, defineTask, Jobs, type Reply } from '../../src/index.ts';
@@ -84,7 +83,7 @@ function play(script: (world: World) => Promise<void>): Promise<void> {
 
 afterEach(() => void vi.restoreAllMocks());
 
-describe.each(oneInCi(Object.entries<Way>({ ...ways, etcd: threeInstances })))('%s', (_, way) => {
+describe.each(Object.entries<Way>({ ...ways, etcd: threeInstances }))('%s', (_, way) => {
   test('the members deliver a message and its reply while no process has the actors open', () =>
     play(async (world) => {
       const { cluster, open } = await deploy(world, way);

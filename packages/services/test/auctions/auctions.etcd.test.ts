@@ -1,20 +1,15 @@
 /** Auctions close through a kill, an upgrade and a restore, with two instances on a real etcd. */
 import { Cluster } from '@quorate/cluster';
 import { test } from 'vitest';
-import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { closeAuctions, type Deploy } from './closing-auctions.ts';
 
-test.runIf(isTurnOf(2))(
-  'on etcd, no accepted bid is lost, no late bid wins, and each auction creates one job',
-  async () => {
-    await using server = await RealEtcd.start();
-    const deploy: Deploy = async (_, backup) => {
-      const storage = { etcd: server.newPrefix() };
-      if (backup !== undefined) await Cluster.restore(backup, storage);
-      return [{ storage }, { storage }];
-    };
-    await closeAuctions(deploy, { isOnStore: true });
-  },
-  300_000,
-);
+test('on etcd, no accepted bid is lost, no late bid wins, and each auction creates one job', async () => {
+  await using server = await RealEtcd.start();
+  const deploy: Deploy = async (_, backup) => {
+    const storage = { etcd: server.newPrefix() };
+    if (backup !== undefined) await Cluster.restore(backup, storage);
+    return [{ storage }, { storage }];
+  };
+  await closeAuctions(deploy, { isOnStore: true });
+}, 300_000);

@@ -1,20 +1,15 @@
 /** Auctions close through a kill, an upgrade and a restore, with two instances on a real PostgreSQL. */
 import { Cluster } from '@quorate/cluster';
 import { test } from 'vitest';
-import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 import { closeAuctions, type Deploy } from './closing-auctions.ts';
 
-test.runIf(isTurnOf(0))(
-  'on PostgreSQL, no accepted bid is lost, no late bid wins, and each auction creates one job',
-  async () => {
-    await using server = await RealPostgres.start();
-    const deploy: Deploy = async (_, backup) => {
-      const storage = { postgres: server.newPrefix() };
-      if (backup !== undefined) await Cluster.restore(backup, storage);
-      return [{ storage }, { storage }];
-    };
-    await closeAuctions(deploy, { isOnStore: true });
-  },
-  300_000,
-);
+test('on PostgreSQL, no accepted bid is lost, no late bid wins, and each auction creates one job', async () => {
+  await using server = await RealPostgres.start();
+  const deploy: Deploy = async (_, backup) => {
+    const storage = { postgres: server.newPrefix() };
+    if (backup !== undefined) await Cluster.restore(backup, storage);
+    return [{ storage }, { storage }];
+  };
+  await closeAuctions(deploy, { isOnStore: true });
+}, 300_000);

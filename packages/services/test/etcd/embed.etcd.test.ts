@@ -1,10 +1,9 @@
 /** `embed` on etcd. */
 import { test } from 'vitest';
 import { expectRenamesToBeStopped } from '../../../../test/install/embed/releases.ts';
-import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 
-test.runIf(isTurnOf(2))('a renamed kind is rejected, and an unlisted one is named', async () => {
+test('a renamed kind is rejected, and an unlisted one is named', async () => {
   await using etcd = await RealEtcd.start();
   await expectRenamesToBeStopped({ storage: { etcd: { endpoints: etcd.endpoints, prefix: '/app' } } });
 });

@@ -1,18 +1,13 @@
 /** The heap of an instance on etcd has the same guard as that of a member. */
 import { test } from 'vitest';
-import { isTurnOf } from '../../../core/test/ci-sample.ts';
 import { RealEtcd } from '../../../storage/test/stores/etcd/real-etcd.ts';
 import { Children } from '../processes/child.ts';
 import { expectWayOutOfFullHeap } from '../processes/full-heap.ts';
 
-test.runIf(isTurnOf(1))(
-  'keys are rejected in time, and can be deleted after a kill',
-  { timeout: 240_000 },
-  async ({ onTestFinished }) => {
-    const etcd = await RealEtcd.start();
-    onTestFinished(() => etcd.stop());
-    await expectWayOutOfFullHeap(new Children(onTestFinished), 'keys', {
-      storage: { etcd: etcd.newPrefix() },
-    });
-  },
-);
+test('keys are rejected in time, and can be deleted after a kill', { timeout: 240_000 }, async ({
+  onTestFinished,
+}) => {
+  const etcd = await RealEtcd.start();
+  onTestFinished(() => etcd.stop());
+  await expectWayOutOfFullHeap(new Children(onTestFinished), 'keys', { storage: { etcd: etcd.newPrefix() } });
+});

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { expectRenamesToBeStopped, Releases } from '../../../../test/install/embed/releases.ts';
 import { commandLoop, roomApp, startServer } from '../../../../test/install/embed/room-app.ts';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { RealPostgres } from '../../../storage/test/stores/postgres/real-postgres.ts';
 
 test('each prefix has one cluster, which reloads and closes without failing a call in flight', async () => {
@@ -36,7 +35,7 @@ test('each prefix has one cluster, which reloads and closes without failing a ca
   expect(second).toEqual(['Hello, Ann!', 11, null]);
 });
 
-test.each(oneInCi(['log', 'rows']))(
+test.each(['log', 'rows'])(
   'a renamed kind is rejected, and an unlisted one is named, in the %s',
   async (actors) => {
     await using postgres = await RealPostgres.start();
@@ -47,7 +46,7 @@ test.each(oneInCi(['log', 'rows']))(
   },
 );
 
-test.each(oneInCi(['log', 'rows'], 1))(
+test.each(['log', 'rows'])(
   'the successor of a killed instance can tell the time at once, in the %s',
   async (actors) => {
     await using postgres = await RealPostgres.start();

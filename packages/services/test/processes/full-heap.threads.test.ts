@@ -1,18 +1,15 @@
 // @module-tag slow
 /** A heap that fills up ends no node, and there is a way out under the same limit. */
 import { expect, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Children } from './child.ts';
 import { expectWayOutOfFullHeap } from './full-heap.ts';
 
-test.for(
-  oneInCi([
-    ['keys', 3],
-    ['sharded keys', 1],
-    ['jobs', 1],
-    ['files', 1],
-  ] as const),
-)(
+test.for([
+  ['keys', 3],
+  ['sharded keys', 1],
+  ['jobs', 1],
+  ['files', 1],
+] as const)(
   '%s on %i nodes are rejected in time, and can be deleted after a kill',
   { timeout: 240_000 },
   async ([kind, nodes], { onTestFinished }) => {
@@ -22,7 +19,7 @@ test.for(
   },
 );
 
-test.for(oneInCi(['results', 'values of AvailableKv']))(
+test.for(['results', 'values of AvailableKv'])(
   '%s wait for room',
   { timeout: 240_000 },
   async (kind, { onTestFinished }) => {

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { patient, RealPostgres } from '../rows/site.ts';
 import { expectTurnsContinue, storedTurns } from './direct/stored-turns.ts';
 import { expectRunsFinish, releases, stateMachines, stored } from './stored-runs.ts';
@@ -17,7 +16,7 @@ describe.for(releases)('%s', (release) => {
   }, patient.timeoutMs);
   afterAll(() => server.stop());
 
-  test.concurrent.for(oneInCi(['log', 'rows'] as const, releases.indexOf(release)))(
+  test.concurrent.for(['log', 'rows'] as const)(
     'the runs in its %s finish, and their steps keep their keys',
     async (actors) => {
       const storage = { postgres: { url: server.url, prefix: `/${actors}`, actors } };

@@ -5,16 +5,13 @@ import { join } from 'node:path';
 import { Cluster } from '@quorate/cluster';
 import { Workflows, workflowActorUrl } from '@quorate/services';
 import { expect, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { Children, patient } from '../processes/child.ts';
 import { inbox } from '../stored-data/inbox.mjs';
 import { expectTurnsContinue, storedTurns } from './direct/stored-turns.ts';
 import { expectRunsFinish, releases, stateMachines, stored } from './stored-runs.ts';
 
 test.concurrent.for(
-  releases.flatMap((release, at) =>
-    oneInCi(['directory', 'backup'], at).map((kind) => [kind, release] as const),
-  ),
+  releases.flatMap((release) => ['directory', 'backup'].map((kind) => [kind, release] as const)),
 )(
   'the runs in a %s of %s finish, and their steps keep their keys',
   async ([kind, release], { onTestFinished }) => {

@@ -1,7 +1,6 @@
 // @module-tag slow
 /** Databases on disks that are nearly full. */
 import { expect, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { limitDisk, machines, names, patient, Site } from './site.ts';
 
 const mebibyte = 2 ** 20;
@@ -76,7 +75,7 @@ async function fillUp(site: Site, at: string): Promise<number> {
   return rows;
 }
 
-test.each(oneInCi(['one process', 'a shared directory', 'a follower']))(
+test.each(['one process', 'a shared directory', 'a follower'])(
   'writes stop before the disk of %s is full, and resume with free pages or more room',
   (way) => {
     const isLocal = way !== 'a follower';

@@ -3,7 +3,6 @@
 import type { Cluster, ClusterOptions } from '@quorate/cluster';
 import { Database } from '@quorate/sql';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import machine from '../../../sql/src/database-machine.ts';
 import { Transaction } from '../../../sql/src/engine/transaction.ts';
 import readTask from '../../../sql/src/side/read-task.ts';
@@ -77,7 +76,7 @@ function play(
   return world.complete('the script', open(world, way).then(script), 300_000).finally(() => world.end());
 }
 
-test.each(oneInCi(Object.keys(ways)))(
+test.each(Object.keys(ways))(
   '%s: a paused stream sees one moment while a long write overwrites its pages',
   (way) =>
     play(way, async ({ world, db, pausedStream }) => {

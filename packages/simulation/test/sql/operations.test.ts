@@ -5,7 +5,6 @@ import { inspectDirectoryOn } from '@quorate/cluster/maintenance/inspection/insp
 import { recover } from '@quorate/cluster/maintenance/move/recover';
 import { split } from '@quorate/cluster/maintenance/move/split';
 import { describe, expect, test } from 'vitest';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { type ledger, machines, names, patient, Site } from './site.ts';
 
 async function fill(site: Site, rounds = 6, ballastBytes = 20_000): Promise<void> {
@@ -34,12 +33,10 @@ async function problemsOf(site: Site, name: string): Promise<string> {
   return (await inspectDirectoryOn(process.platform, '/data').finally(() => process.kill())).problems.join();
 }
 
-describe.each(
-  oneInCi([
-    ['Raft', 1],
-    ['Multi-Paxos', 2],
-  ] as const),
-)('%s', (_, seed) => {
+describe.each([
+  ['Raft', 1],
+  ['Multi-Paxos', 2],
+])('%s', (_, seed) => {
   const play = (script: (site: Site) => Promise<void>) => () => new Site(seed).play(script);
 
   test.each([

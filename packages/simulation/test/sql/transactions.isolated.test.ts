@@ -7,7 +7,6 @@ import { drizzle } from 'drizzle-orm/sqlite-proxy';
 import * as kysely from 'kysely';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Pages } from '../../../consensus/src/state/pages/pages.ts';
-import { oneInCi } from '../../../core/test/ci-sample.ts';
 import { DatabaseGroup } from '../../../sql/src/database-group.ts';
 import { Draft } from '../../../sql/src/transactions/draft.ts';
 import { WriteTicket } from '../../../sql/src/transactions/write-ticket.ts';
@@ -153,7 +152,7 @@ function watchSteps() {
   return step.mock;
 }
 
-describe.each(oneInCi(Object.keys(storages) as Way[]))('on %s', (way) => {
+describe.each(Object.keys(storages) as Way[])('on %s', (way) => {
   test(
     'the order of the commits explains every read, and all writers progress, while leaders die',
     play(way, async (app, shop) => {

@@ -2,7 +2,7 @@
 /** Fixed seeds of `sim --lifecycle`. Each has its plan, so that a new feature of the simulation does not change it. */
 
 import { afterAll, describe, expect, test } from 'vitest';
-import { isInCi, isTurnOf, thirdInCi } from '../../../../core/test/ci-sample.ts';
+import { isInCi } from '../../../../core/test/ci-sample.ts';
 import type { Plan } from '../../../dist/commands/sim/lifecycle/plan.js';
 import type { LifecycleResult } from '../../../dist/commands/sim/lifecycle/simulate-lifecycle.js';
 import { seedPool } from '../../../dist/commands/sim/simulate-seeds.js';
@@ -85,20 +85,17 @@ describe('seeds that have found a fault', () => {
     expect(story).not.toContain('could not be moved');
   });
 
-  test.runIf(isTurnOf(0))(
-    'a new member whose thread crashes during the start fails with the right error',
-    async () => {
-      const plan: Plan = { way: 'machines', features: ['bank', 'sqlMachine'] };
-      await reaching(10196, plan, /the thread of node e crashes/);
-    },
-  );
+  test('a new member whose thread crashes during the start fails with the right error', async () => {
+    const plan: Plan = { way: 'machines', features: ['bank', 'sqlMachine'] };
+    await reaching(10196, plan, /the thread of node e crashes/);
+  });
 
   test('a wrong clock gets no second vote when its instance is killed and restarted', async () => {
     const plan: Plan = { way: 'etcd', features: ['bank', 'sqlMachine', 'longLocks'] };
     await reaching(10661, plan, /clock of app3 is off.*app3 is killed/s);
   });
 
-  test.runIf(isTurnOf(2))('the status of a guest shows its swap', async () => {
+  test('the status of a guest shows its swap', async () => {
     const plan: Plan = { way: 'shared-directory', features: ['bank'], slowWork: 'handlers' };
     await reaching(20505, plan, /swap multi-paxos: done/);
   });
@@ -108,7 +105,7 @@ describe('seeds that have found a fault', () => {
     await reaching(30030, plan, /c starts blank, and its file lists c\n/);
   });
 
-  test.runIf(isTurnOf(0))('the health says how to get rid of a file that a recovery has lost', async () => {
+  test('the health says how to get rid of a file that a recovery has lost', async () => {
     const plan: Plan = { way: 'machines', features: ['bank', 'sqlMachine'] };
     await reaching(200836, plan, /quorate files rm \S+ as the health suggests/);
   });
@@ -123,58 +120,46 @@ describe('seeds that have found a fault', () => {
     await reaching(400065, plan, / 0\.\d+ s +fault: app3 is paused for 5000 ms/);
   });
 
-  test.runIf(isTurnOf(2))(
-    'the health is not ok while a follower has a gap in its log under Multi-Paxos',
-    async () => {
-      const plan: Plan = {
-        way: 'machines',
-        features: ['bank', 'sqlMachine'],
-        drill: 'outrunFollower',
-        lastingFault: 'drift',
-      };
-      await reaching(46, plan, /swap multi-paxos: done.*entries behind.*is ok\n.* crashes/s);
-    },
-  );
+  test('the health is not ok while a follower has a gap in its log under Multi-Paxos', async () => {
+    const plan: Plan = {
+      way: 'machines',
+      features: ['bank', 'sqlMachine'],
+      drill: 'outrunFollower',
+      lastingFault: 'drift',
+    };
+    await reaching(46, plan, /swap multi-paxos: done.*entries behind.*is ok\n.* crashes/s);
+  });
 
-  test.runIf(isTurnOf(1))(
-    'a hand-over that a slow line has caused is not blamed on the slow handlers after it',
-    async () => {
-      const plan: Plan = {
-        way: 'machines',
-        features: ['bank', 'keyedCalls', 'auctions'],
-        slowWork: 'handlers',
-        drill: 'outrunFollower',
-        lastingFault: 'appMemory',
-      };
-      await reaching(950092, plan, /carries 1 Mbit.*runs slow handlers/s);
-    },
-  );
+  test('a hand-over that a slow line has caused is not blamed on the slow handlers after it', async () => {
+    const plan: Plan = {
+      way: 'machines',
+      features: ['bank', 'keyedCalls', 'auctions'],
+      slowWork: 'handlers',
+      drill: 'outrunFollower',
+      lastingFault: 'appMemory',
+    };
+    await reaching(950092, plan, /carries 1 Mbit.*runs slow handlers/s);
+  });
 
-  test.runIf(isTurnOf(0))(
-    'the health of an instance on etcd reports the wrong clock of another',
-    async () => {
-      const plan: Plan = {
-        way: 'etcd',
-        features: ['bank', 'sqlMachine'],
-        drill: 'crashAnyMember',
-        lastingFault: 'drift',
-      };
-      await reaching(41, plan, /clock of \w+ is off by -5 s from now on\n.*degraded.*another instance/);
-    },
-  );
+  test('the health of an instance on etcd reports the wrong clock of another', async () => {
+    const plan: Plan = {
+      way: 'etcd',
+      features: ['bank', 'sqlMachine'],
+      drill: 'crashAnyMember',
+      lastingFault: 'drift',
+    };
+    await reaching(41, plan, /clock of \w+ is off by -5 s from now on\n.*degraded.*another instance/);
+  });
 
-  test.runIf(isTurnOf(1))(
-    'the health blames the wrong clock while a crashed instance still counts on etcd',
-    async () => {
-      const plan: Plan = {
-        way: 'etcd',
-        features: ['sqlMachine'],
-        drill: 'crashAnyMember',
-        lastingFault: 'drift',
-      };
-      await reaching(41, plan, /another instance whose clock is .*until its lease expires/, 4);
-    },
-  );
+  test('the health blames the wrong clock while a crashed instance still counts on etcd', async () => {
+    const plan: Plan = {
+      way: 'etcd',
+      features: ['sqlMachine'],
+      drill: 'crashAnyMember',
+      lastingFault: 'drift',
+    };
+    await reaching(41, plan, /another instance whose clock is .*until its lease expires/, 4);
+  });
 
   test('a deletion ends a shortage of memory whose confirmation waits for a snapshot', async () => {
     const plan: Plan = {
@@ -206,12 +191,12 @@ describe('seeds that have found a fault', () => {
     await reaching(560226, plan, /b is corrected.*c is off by 24 h.*b is destroyed/s);
   });
 
-  test.runIf(isTurnOf(2))('a client that knows no running member says what to do', async () => {
+  test('a client that knows no running member says what to do', async () => {
     const plan: Plan = { way: 'machines', features: [] };
     await reaching(400270, plan, /client gets the current nodes, as it suggests/, 20);
   });
 
-  test.runIf(isTurnOf(1))('a crash beside a slow line fails no write under a short lease', async () => {
+  test('a crash beside a slow line fails no write under a short lease', async () => {
     const plan: Plan = {
       way: 'machines',
       features: ['bank', 'history'],
@@ -232,18 +217,15 @@ describe('seeds that have found a fault', () => {
     await reaching(12310141, plan, /paused and cut off.*quorate replace/s);
   });
 
-  test.runIf(isTurnOf(0))(
-    'a snapshot that entries have overtaken does not keep a slow line busy',
-    async () => {
-      const plan: Plan = {
-        way: 'machines',
-        features: ['bank'],
-        drill: 'outrunFollower',
-        lastingFault: 'deletedDisk',
-      };
-      await reaching(31120114, plan, /the line of e is slow.*c crashes\n/s);
-    },
-  );
+  test('a snapshot that entries have overtaken does not keep a slow line busy', async () => {
+    const plan: Plan = {
+      way: 'machines',
+      features: ['bank'],
+      drill: 'outrunFollower',
+      lastingFault: 'deletedDisk',
+    };
+    await reaching(31120114, plan, /the line of e is slow.*c crashes\n/s);
+  });
 
   test('a plain SQL write outwaits several stalled transactions', async () => {
     const plan: Plan = {
@@ -255,17 +237,15 @@ describe('seeds that have found a fault', () => {
     await reaching(770015, plan, /the app deletes that data/);
   });
 
-  test.each(
-    thirdInCi<[number, Plan]>([
-      [49, { way: 'one-process', features: ['bank', 'longLocks'] }],
-      [2017, { way: 'one-process', features: ['bank'] }],
-      [2049, { way: 'shared-directory', features: ['bank'] }],
-    ]),
-  )('the health says how to end an abandoned change: %i', async (seed, plan) => {
+  test.each<[number, Plan]>([
+    [49, { way: 'one-process', features: ['bank', 'longLocks'] }],
+    [2017, { way: 'one-process', features: ['bank'] }],
+    [2049, { way: 'shared-directory', features: ['bank'] }],
+  ])('the health says how to end an abandoned change: %i', async (seed, plan) => {
     await reaching(seed, plan, /quorate members \S+ as the health suggests/);
   });
 
-  test.runIf(isTurnOf(1))('a short lease that is lost beside a slow line can be acquired again', async () => {
+  test('a short lease that is lost beside a slow line can be acquired again', async () => {
     const plan: Plan = {
       way: 'machines',
       features: ['bank', 'history'],
